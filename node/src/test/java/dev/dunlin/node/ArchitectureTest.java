@@ -15,7 +15,6 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
-import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Setting;
 import java.lang.foreign.MemorySegment;
 import java.util.Set;
@@ -189,7 +188,8 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule EVERY_DIRECTIVE_IS_OBEYED =
             fields().that()
-                    .areDeclaredIn(Directives.class)
+                    .areDeclaredInClassesThat()
+                    .haveSimpleNameEndingWith("Directives")
                     .and()
                     .haveRawType(Setting.class)
                     .should(ArchCondition.from(describe("be obeyed", ArchitectureTest::isRead)))

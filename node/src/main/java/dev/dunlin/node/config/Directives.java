@@ -12,7 +12,6 @@ import static dev.dunlin.node.config.SettingTypes.words;
 import static dev.dunlin.node.config.SettingTypes.yesNo;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -307,7 +306,7 @@ public final class Directives {
 
     /// {@return all directives, including those that are only accepted}
     public static List<Setting<?>> all() {
-        return Stream.of(TOPICS, AcceptedDirectives.reasons())
+        return Stream.of(topics(), AcceptedDirectives.reasons())
                 .flatMap(List::stream)
                 .flatMap(topic -> topic.settings().stream())
                 .toList();
@@ -320,7 +319,13 @@ public final class Directives {
 
     /// {@return the directives that a node obeys, by topic, in the order of the manual}
     static List<Topic> topics() {
-        return Collections.unmodifiableList(TOPICS);
+        return Stream.of(
+                        TOPICS,
+                        AccessDirectives.topics(),
+                        NetworkDirectives.topics(),
+                        ProcessDirectives.topics())
+                .flatMap(List::stream)
+                .toList();
     }
 
     private static Topic topic(String title) {

@@ -80,7 +80,6 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -360,7 +359,7 @@ public final class Node implements AutoCloseable, NodeServices {
         server = new RespServer(loop, transport, settings, clients, processor, stats);
         server.bind();
         health = new NodeHealth(loop::idleMs);
-        http = openHttp(transport);
+        http = Endpoints.open(transport, loop, context, health);
         // The bus considers a loop that does not turn stalled, so the
         // ticks must begin before it starts.
         Duties duties = duties();
@@ -376,17 +375,6 @@ public final class Node implements AutoCloseable, NodeServices {
         } else {
             takePlace(Optional.empty());
         }
-    }
-
-    private @Nullable HttpPort openHttp(Transport transport) throws IOException {
-        int port = settings.get(Directives.HTTP_PORT);
-        return port == 0
-                ? null
-                : HttpPort.open(
-                        transport,
-                        settings.get(Directives.BIND),
-                        port,
-                        Map.of("/live", health::live, "/ready", health::ready));
     }
 
     /// Called when the data set has been loaded, or cannot be.
