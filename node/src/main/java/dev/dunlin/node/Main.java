@@ -94,14 +94,9 @@ public final class Main {
     }
 
     /// Drains all nodes at the same time, because each may have a data set to save.
-    private static void drain(List<Node> nodes) throws InterruptedException {
-        List<Thread> draining = new ArrayList<>();
-        for (Node node : nodes) {
-            draining.add(Thread.ofPlatform().name("drain-" + node.port()).start(node::drain));
-        }
-        for (Thread thread : draining) {
-            thread.join();
-        }
+    private static void drain(List<Node> nodes) {
+        nodes.forEach(node -> node.signal(Directives.SHUTDOWN_ON_SIGTERM));
+        nodes.forEach(Node::awaitDrained);
     }
 
     /// SHUTDOWN ends one node; the process ends with the last one.

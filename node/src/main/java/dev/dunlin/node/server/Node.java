@@ -30,6 +30,7 @@ import dev.dunlin.node.command.Shutdown;
 import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.health.HttpPort;
 import dev.dunlin.node.health.NodeHealth;
@@ -595,16 +596,24 @@ public final class Node implements AutoCloseable, NodeServices {
         return shutDown;
     }
 
-    /// Ends the node's work as SHUTDOWN does, and waits for it however long it takes, because saving the data set may fail for a
-    /// while. It gives up only if the loop has stalled. Any thread but the loop.
-    public void drain() {
-        if (shutDown.isDone()) {
-            return;
-        }
-        loop.submit(() -> {
+    /// Runs `task` on the loop, unless the node has been closed. Any thread.
+    public void offer(Runnable task) {
+        loop.offer(() -> {
             loop.turn();
-            shutdown.signal(loop.nowMs());
+            task.run();
         });
+    }
+
+    /// Begins to end the node's work as SHUTDOWN does. Any thread.
+    ///
+    /// @param options the directive that has the options for the signal that came
+    public void signal(Setting<List<String>> options) {
+        offer(() -> shutdown.signal(options, loop.nowMs()));
+    }
+
+    /// Waits for the end that [#signal] has begun, however long it takes, because saving the data set may fail for a while. It gives
+    /// up only if the loop has stalled. Any thread but the loop.
+    public void awaitDrained() {
         // A loop that does not turn cannot report that it is done.
         while (!shutDown.copy()
                 .completeOnTimeout(false, DRAIN_POLL_MS, TimeUnit.MILLISECONDS)

@@ -5,6 +5,7 @@ import dev.dunlin.node.cluster.SlotHandOver;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Shutdown;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.AppendOnlyFile;
@@ -14,6 +15,7 @@ import dev.dunlin.node.replication.Replication;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +66,7 @@ final class NodeShutdown implements Shutdown {
     private final Set<Client> waiting = new LinkedHashSet<>();
     private State state = State.SERVING;
     private Manner manner = Manner.of(List.of());
-    private boolean signalled;
+    private @Nullable Setting<List<String>> signalOptions;
     private long targetOffset;
     private long deadlineMs;
 
@@ -107,9 +109,9 @@ final class NodeShutdown implements Shutdown {
     }
 
     /// Same as SHUTDOWN, but on a signal: no client waits for the outcome.
-    void signal(long nowMs) {
-        signalled = true;
-        begin(Manner.of(settings.get(Directives.SHUTDOWN_ON_SIGTERM)), nowMs);
+    void signal(Setting<List<String>> options, long nowMs) {
+        signalOptions = options;
+        begin(Manner.of(settings.get(options)), nowMs);
     }
 
     @Override
@@ -262,8 +264,9 @@ final class NodeShutdown implements Shutdown {
     /// Keeps serving because the node cannot end now. After a signal it tries again later.
     private void stay() {
         serveOn();
-        if (signalled) {
-            loop.timer(RETRY_MS, () -> signal(loop.nowMs()));
+        Setting<List<String>> options = signalOptions;
+        if (options != null) {
+            loop.timer(RETRY_MS, () -> signal(options, loop.nowMs()));
         }
     }
 

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.node.config.Directives;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -219,7 +220,8 @@ class DumpFileTest {
         try (Node again = start()) {
             assertThat(TestNodes.ask(again, "GET", "a")).isEqualTo("$1");
             TestNodes.ask(again, "SET", "a", "2");
-            again.drain();
+            again.signal(Directives.SHUTDOWN_ON_SIGTERM);
+            again.awaitDrained();
         }
         try (Node again = start()) {
             assertThat(TestNodes.ask(again, "GET", "a")).isEqualTo("$2");
@@ -231,7 +233,8 @@ class DumpFileTest {
             throws Exception {
         try (Node node = start("save", "")) {
             TestNodes.ask(node, "SET", "a", "1");
-            node.drain();
+            node.signal(Directives.SHUTDOWN_ON_SIGTERM);
+            node.awaitDrained();
         }
         assertThat(dir.resolve("dump.rdb")).doesNotExist();
         try (Node node = start("save", "");

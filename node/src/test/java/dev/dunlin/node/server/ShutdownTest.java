@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.replication.RedisServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -154,7 +155,8 @@ class ShutdownTest {
             assertThat(c.reply()).isEqualTo("-ERR Errors trying to SHUTDOWN. Check logs.");
             assertThat(c.call("GET", "k")).isEqualTo("$v");
 
-            node.drain();
+            node.signal(Directives.SHUTDOWN_ON_SIGTERM);
+            node.awaitDrained();
         }
         node.close();
         try (Node again = TestNodes.start(dir, "save", "", "appendonly", "yes")) {
