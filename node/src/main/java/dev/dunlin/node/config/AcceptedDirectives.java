@@ -88,9 +88,10 @@ final class AcceptedDirectives {
         cluster.mutable("cluster-compatibility-sample-ratio", integer(0, 100), 0);
 
         var announced = new Topic("all clients are told the same address, so only the default is accepted");
-        announced.mutable("cluster-announce-client-ipv4", text("none", SpecialTypes::forSomeClients), "");
-        announced.mutable("cluster-announce-client-ipv6", text("none", SpecialTypes::forSomeClients), "");
-        announced.mutable("cluster-announce-client-port", text("none", SpecialTypes::forSomeClients), "0");
+        String instead = "all clients are told the same; use cluster-announce-ip and cluster-announce-port";
+        announced.mutable("cluster-announce-client-ipv4", SpecialTypes.only(text(), "", instead), "");
+        announced.mutable("cluster-announce-client-ipv6", SpecialTypes.only(text(), "", instead), "");
+        announced.mutable("cluster-announce-client-port", SpecialTypes.only(integer(0, 65535), 0, instead), 0);
 
         List<Topic> others = List.of(forks, cores, freeing, slices, secrets, order, versions, checks, disk, lists, replication, cluster, announced);
         return Stream.of(others, AccessDirectives.reasons(), NetworkDirectives.reasons(), ProcessDirectives.reasons()).flatMap(List::stream).toList();

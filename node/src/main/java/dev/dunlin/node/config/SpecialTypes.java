@@ -65,13 +65,24 @@ final class SpecialTypes {
         return name;
     }
 
-    /// An address or port that only some clients would be told. Clients could not reach the node if it were ignored.
-    static String forSomeClients(String value) {
-        if (!value.isEmpty() && !value.equals("0")) {
-            throw new IllegalArgumentException(
-                    "all clients are told the same; use cluster-announce-ip and cluster-announce-port");
-        }
-        return value;
+    /// For a directive that a node does not obey and that would do harm if it were ignored: every value but one is refused.
+    ///
+    /// @param refusal why, and what to do instead
+    static <T> SettingType<T> only(SettingType<T> type, T harmless, String refusal) {
+        return new Single<>(
+                "only the default",
+                word -> {
+                    if (!type.parse(List.of(word)).equals(harmless)) {
+                        throw new IllegalArgumentException(refusal);
+                    }
+                    return harmless;
+                },
+                type::format) {
+            @Override
+            public List<FileLine> lines(String name, T value, T defaultValue) {
+                return type.lines(name, value, defaultValue);
+            }
+        };
     }
 
     /// A name within a directory.

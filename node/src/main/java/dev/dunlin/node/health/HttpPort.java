@@ -27,12 +27,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A small HTTP server for health checks: one page per path, one request per connection.
+/// A small HTTP server for health checks and metrics: one page per path, one request per connection.
 ///
 /// It has its own thread, so it answers even when the node's loop is stuck. Its connections do not count as clients of the node.
 ///
@@ -49,8 +52,29 @@ public final class HttpPort implements AutoCloseable {
     private static final int LINE_BYTES_MAX = 1024;
     private static final int HEADER_BYTES_MAX = 8192;
 
-    /// What a page says: a line of text.
-    public record Answer(HttpResponseStatus status, String text) {
+    /// What is served under one path.
+    @FunctionalInterface
+    public interface Page {
+        /// {@return the answer, now or later} Called on the server's thread, which it must not block.
+        ///
+        /// @param thread the server's thread
+        CompletableFuture<Answer> get(Executor thread);
+
+        /// {@return a page that answers at once}
+        static Page of(Supplier<Answer> answer) {
+            return _ -> CompletableFuture.completedFuture(answer.get());
+        }
+    }
+
+    /// What a page says.
+    public record Answer(HttpResponseStatus status, String contentType, byte[] body) {
+        Answer(HttpResponseStatus status, String line) {
+            this(
+                    status,
+                    "text/plain; charset=utf-8",
+                    (line + "\n").getBytes(StandardCharsets.UTF_8));
+        }
+
         static Answer ok(String text) {
             return new Answer(HttpResponseStatus.OK, text);
         }
@@ -59,22 +83,23 @@ public final class HttpPort implements AutoCloseable {
             return new Answer(HttpResponseStatus.SERVICE_UNAVAILABLE, reason);
         }
 
-        boolean isOk() {
+        public boolean isOk() {
             return status.equals(HttpResponseStatus.OK);
         }
     }
 
     private final EventLoopGroup group;
-    private final Map<String, Supplier<Answer>> pages;
+    private final Map<String, Page> pages;
     private final ArrayDeque<Channel> connections = new ArrayDeque<>();
     private final Listeners listeners;
+    private final AtomicBoolean failed = new AtomicBoolean();
 
     private HttpPort(
             EventLoopGroup group,
             Transport transport,
             List<String> addresses,
             int port,
-            Map<String, Supplier<Answer>> pages)
+            Map<String, Page> pages)
             throws IOException {
         this.group = group;
         this.pages = Map.copyOf(pages);
@@ -94,13 +119,10 @@ public final class HttpPort implements AutoCloseable {
     }
 
     /// @param addresses in the form of the `bind` directive
-    /// @param pages by path; called on the server's thread, so they must not block
+    /// @param pages by path
     /// @throws IOException naming the address that could not be bound
     public static HttpPort open(
-            Transport transport,
-            List<String> addresses,
-            int port,
-            Map<String, Supplier<Answer>> pages)
+            Transport transport, List<String> addresses, int port, Map<String, Page> pages)
             throws IOException {
         EventLoopGroup group = transport.singleThread("http-" + port);
         boolean opened = false;
@@ -135,17 +157,28 @@ public final class HttpPort implements AutoCloseable {
         channel.pipeline().addLast(new HttpServerCodec(config), new Connection());
     }
 
-    private Answer answer(HttpRequest request) {
+    private Page page(HttpRequest request) {
         if (request.decoderResult().isFailure()) {
-            return new Answer(HttpResponseStatus.BAD_REQUEST, "not a request");
+            return refusal(HttpResponseStatus.BAD_REQUEST, "not a request");
         }
         if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
-            return new Answer(HttpResponseStatus.METHOD_NOT_ALLOWED, "only GET and HEAD");
+            return refusal(HttpResponseStatus.METHOD_NOT_ALLOWED, "only GET and HEAD");
         }
         String uri = request.uri();
         int query = uri.indexOf('?');
-        Supplier<Answer> page = pages.get(query < 0 ? uri : uri.substring(0, query));
-        return page == null ? new Answer(HttpResponseStatus.NOT_FOUND, "no such page") : page.get();
+        Page page = pages.get(query < 0 ? uri : uri.substring(0, query));
+        return page == null ? refusal(HttpResponseStatus.NOT_FOUND, "no such page") : page;
+    }
+
+    private static Page refusal(HttpResponseStatus status, String reason) {
+        return Page.of(() -> new Answer(status, reason));
+    }
+
+    private Answer failure(Throwable cause) {
+        if (!failed.getAndSet(true)) {
+            LOG.error("http page failed; further failures are not logged", cause);
+        }
+        return new Answer(HttpResponseStatus.INTERNAL_SERVER_ERROR, "see the log of the node");
     }
 
     /// Answers the first request and ignores anything after it.
@@ -158,17 +191,22 @@ public final class HttpPort implements AutoCloseable {
                 return;
             }
             answered = true;
-            Answer answer = answer(request);
-            byte[] text = (answer.text + "\n").getBytes(StandardCharsets.UTF_8);
             boolean headOnly = request.method().equals(HttpMethod.HEAD);
+            page(request)
+                    .get(context.executor())
+                    .exceptionally(HttpPort.this::failure)
+                    .thenAccept(answer -> send(context, answer, headOnly));
+        }
+
+        private static void send(ChannelHandlerContext context, Answer answer, boolean headOnly) {
             var response =
                     new DefaultFullHttpResponse(
                             HttpVersion.HTTP_1_1,
                             answer.status,
-                            headOnly ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(text));
+                            headOnly ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(answer.body));
             response.headers()
-                    .set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8")
-                    .set(HttpHeaderNames.CONTENT_LENGTH, text.length)
+                    .set(HttpHeaderNames.CONTENT_TYPE, answer.contentType)
+                    .set(HttpHeaderNames.CONTENT_LENGTH, answer.body.length)
                     .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
             context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
         }

@@ -120,6 +120,17 @@ public interface InfoFacts {
             long freedEntries,
             int defragPercent,
             Scripts scripts) {
+        /// Each size of block has a slab that is only partly used. That is no fragmentation, but it is many times a tiny data set. So
+        /// waste is measured against at least this much data.
+        private static final long MEASURED_BYTES_MIN = 32 << 20;
+
+        /// {@return how many times as much memory the allocator takes as the data needs}
+        public double allocatorFragmentation() {
+            return 1
+                    + (double) (allocatorResident - allocated)
+                            / Math.max(allocated, MEASURED_BYTES_MIN);
+        }
+
         /// {@return how many times as much memory the process takes as it needs}
         ///
         /// Redis divides the resident memory by the used memory, which there includes what the program itself takes. Here it does not,

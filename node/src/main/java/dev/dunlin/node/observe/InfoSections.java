@@ -163,7 +163,7 @@ public final class InfoSections {
     }
 
     private static void ratios(InfoText text, InfoFacts.Memory memory) {
-        text.field("allocator_frag_ratio", ratio(memory.allocatorResident(), memory.allocated()), 2)
+        text.field("allocator_frag_ratio", memory.allocatorFragmentation(), 2)
                 .field("allocator_frag_bytes", memory.allocatorResident() - memory.allocated())
                 .field("allocator_rss_ratio", 1, 2)
                 .field("allocator_rss_bytes", 0)

@@ -67,6 +67,19 @@ public final class LatencyHistogram {
         }
     }
 
+    /// Adds the calls to coarser buckets.
+    ///
+    /// @param boundsSeconds the longest duration of each of them, ascending
+    public void addTo(long[] coarse, double[] boundsSeconds) {
+        int at = 0;
+        for (int i = 0; i < coarse.length; i++) {
+            int last = indexOf((long) Math.min(boundsSeconds[i] * 1e9, (double) NANOS_MAX));
+            for (; at <= last; at++) {
+                coarse[i] += counts[at];
+            }
+        }
+    }
+
     private static int indexOf(long nanos) {
         int shift =
                 Math.max(

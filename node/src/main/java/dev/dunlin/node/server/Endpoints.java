@@ -2,17 +2,19 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.server.NodeFacts;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.health.HttpPort;
+import dev.dunlin.node.health.HttpPort.Page;
 import dev.dunlin.node.health.NodeHealth;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.Transport;
-
-import org.jspecify.annotations.Nullable;
-
+import dev.dunlin.node.metrics.MetricsPage;
+import dev.dunlin.node.metrics.Reading;
 import java.io.IOException;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// What a node serves over HTTP.
 final class Endpoints {
@@ -24,12 +26,22 @@ final class Endpoints {
             throws IOException {
         Settings settings = context.services().settings();
         int port = settings.get(Directives.HTTP_PORT);
-        return port == 0
-                ? null
-                : HttpPort.open(
-                        transport,
-                        settings.get(Directives.BIND),
-                        port,
-                        Map.of("/live", health::live, "/ready", health::ready));
+        if (port == 0) {
+            return null;
+        }
+        var metrics =
+                new MetricsPage(
+                        loop, health, () -> Reading.of(new NodeFacts(context), context.services()));
+        return HttpPort.open(
+                transport,
+                settings.get(Directives.BIND),
+                port,
+                Map.of(
+                        "/live",
+                        Page.of(health::live),
+                        "/ready",
+                        Page.of(health::ready),
+                        "/metrics",
+                        metrics));
     }
 }

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Collects the facts that INFO prints from the parts of a node.
 ///
-/// Thread: owned by the node's loop; lives for one command.
-final class NodeFacts implements InfoFacts {
+/// Thread: owned by the node's loop; lives for one command, or one reading of the metrics.
+public final class NodeFacts implements InfoFacts {
     /// How many keys are sampled for the average time to live.
     private static final int TTL_SAMPLES = 20;
 
@@ -46,7 +46,7 @@ final class NodeFacts implements InfoFacts {
     private final Settings settings;
     private final Observation observation;
 
-    NodeFacts(CommandContext ctx) {
+    public NodeFacts(CommandContext ctx) {
         this.ctx = ctx;
         this.services = ctx.services();
         this.settings = services.settings();

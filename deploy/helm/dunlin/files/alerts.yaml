@@ -1,0 +1,195 @@
+# SPDX-License-Identifier: Apache-2.0
+# Alert rules for Prometheus; see docs/monitoring.md. They apply to jobs that have "dunlin" in their names.
+# Every selector says so in the same words, so that the chart, or you, can replace them.
+groups:
+  - name: dunlin-nodes
+    rules:
+      - alert: DunlinDown
+        expr: |-
+          up{job=~".*dunlin.*"} == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} cannot be scraped"
+          description: "See whether the process runs, and read the end of its log."
+      - alert: DunlinNodeStalled
+        expr: |-
+          redis_up{job=~".*dunlin.*"} == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} runs but does not answer"
+          description: "Look for a script that does not end (SCRIPT KILL), a very slow command, or swapping."
+      - alert: DunlinNodeNotReady
+        expr: |-
+          dunlin_ready{job=~".*dunlin.*"} == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is not ready"
+          description: "GET /ready says why."
+      - alert: DunlinClusterDown
+        expr: |-
+          redis_cluster_state{job=~".*dunlin.*"} == 0
+          and redis_cluster_slots_assigned{job=~".*dunlin.*"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} sees the cluster as down"
+          description: "Run clusterctl status, and bring the missing primaries back."
+      - alert: DunlinSlotsFailed
+        expr: |-
+          redis_cluster_slots_fail{job=~".*dunlin.*"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} sees slots whose primary has failed"
+          description: "No replica has taken over. Run clusterctl status, and bring a node of that shard back."
+      - alert: DunlinReplicaLinkDown
+        expr: |-
+          redis_master_link_up{job=~".*dunlin.*"} == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} does not follow its primary"
+          description: "The replica's log says why. Check passwords and certificates."
+      - alert: DunlinReplicasLost
+        expr: |-
+          redis_connected_slaves{job=~".*dunlin.*"} == 0
+          and dunlin_cluster_owned_slots{job=~".*dunlin.*"} > 0
+          and on (namespace, job) max_over_time(redis_connected_slaves{job=~".*dunlin.*"}[1d]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has slots but no replica, in a cluster that had replicas"
+          description: "Nothing can take over from it. Bring its replica back, or add one."
+      - alert: DunlinReplicaLagging
+        expr: |-
+          dunlin_replica_lag_bytes{job=~".*dunlin.*"} > 10 * deriv(redis_master_repl_offset{job=~".*dunlin.*"}[5m]) + 1e6
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has a replica that is more than 10 seconds of writes behind"
+          description: "A failover would lose them. Check the replica's processor, disk and network."
+      - alert: DunlinFullSyncsRepeat
+        expr: |-
+          increase(dunlin_syncs_total{job=~".*dunlin.*",kind="full"}[30m]) > 5
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} sends its whole data set again and again"
+          description: "Raise repl-backlog-size and the client-output-buffer-limit of replicas."
+      - alert: DunlinMemoryNearlyFull
+        expr: |-
+          redis_memory_used_bytes{job=~".*dunlin.*"} / (redis_memory_max_bytes{job=~".*dunlin.*"} > 0) > 0.9
+          and on (namespace, job, instance) redis_instance_info{job=~".*dunlin.*",maxmemory_policy="noeviction"}
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} uses over 90% of maxmemory and may not evict"
+          description: "Raise maxmemory, add a shard, or delete keys."
+      - alert: DunlinWritesRefused
+        expr: |-
+          rate(redis_errors_total{job=~".*dunlin.*",err=~"OOM|MISCONF|NOREPLICAS"}[5m]) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} refuses writes"
+          description: "The label err says what it lacks: memory (OOM), a working disk (MISCONF) or replicas (NOREPLICAS)."
+      - alert: DunlinDiskFailing
+        expr: |-
+          redis_rdb_last_bgsave_status{job=~".*dunlin.*"} == 0
+          or redis_aof_last_write_status{job=~".*dunlin.*"} == 0
+          or redis_aof_last_bgrewrite_status{job=~".*dunlin.*"} == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its files"
+          description: "See whether the disk is full or read-only. The log has the error."
+      - alert: DunlinNodeSaturated
+        expr: |-
+          rate(dunlin_loop_busy_seconds_total{job=~".*dunlin.*"}[5m]) > 0.9
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is busy over 90% of the time"
+          description: "Look at SLOWLOG, give it a whole core, or add a shard."
+      - alert: DunlinClientsNearLimit
+        expr: |-
+          redis_connected_clients{job=~".*dunlin.*"} / redis_config_maxclients{job=~".*dunlin.*"} > 0.9
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has over 90% of maxclients"
+          description: "Look for leaked connections in CLIENT LIST, or raise maxclients."
+      - alert: DunlinLoginsFailing
+        expr: |-
+          rate(redis_acl_access_denied_auth_total{job=~".*dunlin.*"}[5m]) > 0.1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} keeps getting wrong passwords"
+          description: "ACL LOG shows who sends them."
+  - name: dunlin-control-plane
+    rules:
+      - alert: DunlinClusterUnreachable
+        expr: |-
+          dunlin_controlplane_cluster_reachable{job=~".*dunlin.*"} == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} reaches no node"
+          description: "Check the control plane's seeds, password and certificates."
+      - alert: DunlinClusterUnhealthy
+        expr: |-
+          dunlin_controlplane_findings{job=~".*dunlin.*",severity="error"} > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} finds an error in the cluster"
+          description: "The label check names it. Run clusterctl status."
+      - alert: DunlinWorkflowStuck
+        expr: |-
+          dunlin_controlplane_workflow_stalled{job=~".*dunlin.*"} == 1
+          or dunlin_controlplane_last_workflow_failed{job=~".*dunlin.*"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has a change that failed or makes no progress"
+          description: "Run clusterctl status, and read the control plane's log."
+      - alert: DunlinControlPlaneFileUnusable
+        expr: |-
+          dunlin_controlplane_files_unusable{job=~".*dunlin.*"} > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot use a renewed password, token or certificate file"
+          description: "It goes on with the old content. Its log names the file."
+      - alert: DunlinControlPlaneCertificateExpiring
+        expr: |-
+          dunlin_controlplane_certificate_expiry_timestamp_seconds{job=~".*dunlin.*"} - time() < 7 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has a certificate that expires within 7 days"
+          description: "Renew the one that the label use names."

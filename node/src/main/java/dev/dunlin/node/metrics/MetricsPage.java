@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.metrics;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dunlin.node.health.HttpPort;
+import dev.dunlin.node.health.NodeHealth;
+import dev.dunlin.node.loop.NodeLoop;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// `/metrics`. The node's loop only copies its figures; the text is made on the thread of the HTTP port.
+///
+/// However many ask, the loop has one request at a time and a few in a second. If it does not answer in time, the page says
+/// `redis_up 0` and has only what is known without it.
+///
+/// Thread: owned by the HTTP port.
+public final class MetricsPage implements HttpPort.Page {
+    private static final long DEADLINE_MS = 2000;
+
+    /// Those who ask within this time get the same page.
+    private static final long FRESH_MS = 200;
+
+    private final NodeLoop loop;
+    private final NodeHealth health;
+    private final Supplier<Reading> reader;
+    private CompletableFuture<Optional<Reading>> reading =
+            CompletableFuture.completedFuture(Optional.empty());
+    private @Nullable CompletableFuture<HttpPort.Answer> page;
+    private long askedMs;
+
+    /// @param reader called on the loop
+    public MetricsPage(NodeLoop loop, NodeHealth health, Supplier<Reading> reader) {
+        this.loop = loop;
+        this.health = health;
+        this.reader = reader;
+    }
+
+    @Override
+    public CompletableFuture<HttpPort.Answer> get(Executor thread) {
+        long nowMs = loop.clock().nowMs();
+        if (page == null || (page.isDone() && nowMs - askedMs >= FRESH_MS)) {
+            askedMs = nowMs;
+            if (reading.isDone()) {
+                reading = CompletableFuture.supplyAsync(this::read, loop::offer);
+            }
+            page =
+                    reading.copy()
+                            .completeOnTimeout(Optional.empty(), DEADLINE_MS, TimeUnit.MILLISECONDS)
+                            .thenApplyAsync(this::write, thread);
+        }
+        return page;
+    }
+
+    private Optional<Reading> read() {
+        loop.turn();
+        return Optional.of(reader.get());
+    }
+
+    private HttpPort.Answer write(Optional<Reading> node) {
+        var metrics = new Metrics();
+        metrics.gauge("redis_up", node.isPresent(), "Whether the node answered within 2 seconds.");
+        metrics.gauge("dunlin_ready", health.ready().isOk(), "Whether /ready answers with 200.");
+        ProcessMetrics.write(metrics);
+        node.ifPresent(facts -> NodeMetrics.write(metrics, facts));
+        return new HttpPort.Answer(
+                HttpResponseStatus.OK,
+                PrometheusTextFormatWriter.CONTENT_TYPE,
+                metrics.text().getBytes(UTF_8));
+    }
+}

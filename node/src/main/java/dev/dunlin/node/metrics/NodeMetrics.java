@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.metrics;
+
+import static dev.dunlin.node.metrics.Metrics.by;
+
+import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.node.config.Version;
+import dev.dunlin.node.metrics.Reading.Calls;
+import dev.dunlin.node.observe.InfoFacts;
+import dev.dunlin.node.replication.LinkState;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The metrics of a node. Those that redis_exporter has too have its names and labels, so that dashboards made for it work (ADR 23).
+///
+/// Anyone who reaches the port can read them, so no label has text that a client has chosen.
+///
+/// Thread: stateless.
+final class NodeMetrics {
+    /// Databases from this number on share one series.
+    private static final int DATABASES_MAX = 16;
+
+    /// A script can begin an error with any word, so only these have a series of their own.
+    private static final List<String> ERRORS =
+            List.of(
+                    "ASK BUSY CLUSTERDOWN CROSSSLOT ERR EXECABORT LOADING MASTERDOWN MISCONF MOVED NOAUTH NOPERM NOREPLICAS NOSCRIPT OOM READONLY TRYAGAIN WRONGPASS WRONGTYPE"
+                            .split(" "));
+
+    private static final String OTHER = "other";
+
+    private NodeMetrics() {}
+
+    static void write(Metrics page, Reading node) {
+        server(page, node);
+        clients(page, node.clients(), node.stats());
+        commands(page, node);
+        keys(page, node.keyspace(), node.stats());
+        memory(page, node.memory());
+        files(page, node.persistence(), node.appendOnly());
+        replication(page, node.links(), node.stats());
+        ClusterView view = node.cluster();
+        InfoFacts.Membership membership = node.membership();
+        if (view != null && membership != null) {
+            cluster(page, view, membership);
+        }
+    }
+
+    /// Every series is there from the start, because Prometheus sees no increase in the first value of a new one.
+    private static Map<String, Long> errors(Map<String, Long> counted) {
+        Map<String, Long> errors = new HashMap<>(Map.of(OTHER, 0L));
+        ERRORS.forEach(error -> errors.put(error, 0L));
+        counted.forEach((error, count) ->
+                errors.merge(ERRORS.contains(error) ? error : OTHER, count, Long::sum));
+        return errors;
+    }
+
+    private static String database(InfoFacts.Keys keys) {
+        return keys.database() < DATABASES_MAX ? "db" + keys.database() : OTHER;
+    }
+
+    // spotless:off
+    private static void server(Metrics page, Reading node) {
+        InfoFacts.Server server = node.server();
+        Labels labels = Labels.of(
+                "dunlin_version", Version.DUNLIN,
+                "redis_version", Version.REDIS,
+                "redis_mode", server.cluster() ? "cluster" : "standalone",
+                "role", node.links().replica() ? "slave" : "master",
+                "maxmemory_policy", node.memory().policy(),
+                "tcp_port", Integer.toString(server.port()));
+        page.info("redis_instance_info", labels, "Versions, mode and role of the node.");
+        page.gauge("redis_uptime_in_seconds", (server.nowMs() - server.startMs()) / 1000, "Time since the node was started.");
+        page.gauge("redis_cluster_enabled", server.cluster(), "Whether the node runs in cluster mode.");
+        page.counter("dunlin_loop_busy_seconds_total", node.stats().loop().busyUs() / 1e6,
+                "Time in which the node's thread ran or waited for a core. At a rate of 1 the node can do no more.");
+    }
+
+    private static void clients(Metrics page, InfoFacts.Clients clients, InfoFacts.Stats stats) {
+        page.gauge("redis_connected_clients", clients.connected(), "Connections of clients.");
+        page.gauge("redis_blocked_clients", clients.blocked(), "Clients that wait in a command such as BLPOP.");
+        page.gauge("redis_tracking_clients", clients.tracking(), "Clients that use CLIENT TRACKING.");
+        page.gauge("redis_config_maxclients", clients.max(), "The directive maxclients.");
+        page.counter("redis_connections_received_total", stats.connections(), "Connections that were accepted.");
+        page.counter("redis_rejected_connections_total", stats.rejectedConnections(), "Connections that were refused.");
+        page.counters("dunlin_dropped_clients_total", by("limit", Map.of("input", stats.inputOverruns(), "output", stats.outputOverruns(), "memory", stats.eviction().clients())),
+                "Clients that were disconnected because their buffers exceeded a limit.");
+        page.counter("redis_acl_access_denied_auth_total", stats.failedLogins(), "Attempts to authenticate that failed.");
+        page.counter("redis_net_input_bytes_total", stats.clients().received() + stats.replication().received(),
+                "Bytes from clients and from the primary.");
+        page.counter("redis_net_output_bytes_total", stats.clients().sent() + stats.replication().sent(),
+                "Bytes to clients and to replicas.");
+        page.gauge("redis_pubsub_channels", stats.subscriptions().channels(), "Channels that have subscribers.");
+        page.gauge("redis_pubsub_patterns", stats.subscriptions().patterns(), "Patterns that have subscribers.");
+    }
+
+    private static void commands(Metrics page, Reading node) {
+        List<Calls> calls = node.commands();
+        page.counter("redis_commands_processed_total", node.stats().commands(), "Calls of all commands.");
+        page.counters("redis_commands_total", by("cmd", calls, Calls::name, Calls::count), "Calls of each command that has been used.");
+        page.counters("redis_commands_duration_seconds_total", by("cmd", calls, Calls::name, Calls::seconds),
+                "Time that these calls took.");
+        page.counters("redis_commands_rejected_calls_total", by("cmd", calls, Calls::name, Calls::rejected),
+                "Calls that were refused before they ran.");
+        page.counters("redis_commands_failed_calls_total", by("cmd", calls, Calls::name, Calls::failed),
+                "Calls that ran and ended with an error.");
+        page.counters("redis_errors_total", by("err", errors(node.errors())), "Error replies, by their first word.");
+        page.gauge("redis_slowlog_length", node.slowCommands(), "Entries in SLOWLOG.");
+        Reading.Durations durations = node.durations();
+        page.histogram("dunlin_command_duration_seconds", durations.boundsSeconds(), durations.counts(), durations.sumSeconds(),
+                "How long commands ran, while latency-tracking is on.");
+    }
+
+    private static void keys(Metrics page, List<InfoFacts.Keys> inUse, InfoFacts.Stats stats) {
+        List<InfoFacts.Keys> databases = inUse.isEmpty() ? List.of(new InfoFacts.Keys(0, 0, 0, 0)) : inUse;
+        page.gauges("redis_db_keys", by("db", databases, NodeMetrics::database, InfoFacts.Keys::keys), "Keys in each database.");
+        page.gauges("redis_db_keys_expiring", by("db", databases, NodeMetrics::database, InfoFacts.Keys::expiring),
+                "Keys that have a time to live.");
+        page.counter("redis_keyspace_hits_total", stats.hits(), "Reads that found their key.");
+        page.counter("redis_keyspace_misses_total", stats.misses(), "Reads that did not find their key.");
+        page.counter("redis_expired_keys_total", stats.expiredKeys(), "Keys that were deleted because their time was over.");
+        page.counter("redis_evicted_keys_total", stats.eviction().keys(), "Keys that were deleted to stay below maxmemory.");
+    }
+
+    private static void memory(Metrics page, InfoFacts.Memory memory) {
+        page.gauge("redis_memory_used_bytes", memory.used(), "Memory for data, the replication log and clients' buffers.");
+        page.gauge("redis_memory_used_peak_bytes", memory.peak(), "The most memory that was used so far.");
+        page.gauge("redis_memory_used_rss_bytes", memory.resident(), "Resident memory of the process.");
+        page.gauge("redis_memory_max_bytes", memory.max(), "The directive maxmemory; 0 for no limit.");
+        page.gauge("redis_config_maxmemory", memory.max(), "The same as redis_memory_max_bytes.");
+        page.gauge("redis_total_system_memory_bytes", memory.system(), "Memory of the machine.");
+        page.gauge("redis_mem_clients_normal", memory.normalClients(), "Bytes in the buffers of clients.");
+        page.gauge("redis_mem_fragmentation_ratio", memory.fragmentation(), "Resident memory divided by what the process needs.");
+        page.gauge("redis_allocator_allocated_bytes", memory.allocated(), "Memory that holds data.");
+        page.gauge("redis_allocator_resident_bytes", memory.allocatorResident(), "Memory that was taken from the system for data.");
+        page.gauge("redis_lazyfree_pending_objects", memory.pendingEntries(), "Deleted entries whose memory is still to be freed.");
+    }
+
+    private static void files(Metrics page, InfoFacts.Persistence persistence, InfoFacts.Aof aof) {
+        InfoFacts.Rdb rdb = persistence.rdb();
+        page.gauge("redis_loading_dump_file", persistence.loading() != null, "Whether a data set is being loaded.");
+        page.gauge("redis_rdb_changes_since_last_save", rdb.changes(), "Writes that the dump file does not have.");
+        page.gauge("redis_rdb_bgsave_in_progress", rdb.saving(), "Whether a save is under way.");
+        page.gauge("redis_rdb_last_bgsave_status", rdb.lastOk(), "Whether the last save succeeded.");
+        page.gauge("redis_rdb_last_save_timestamp_seconds", rdb.lastSaveMs() / 1000,
+                "When the last save succeeded, or else the node was started.");
+        page.gauge("redis_aof_enabled", aof.on(), "Whether there is an append-only file.");
+        page.gauge("redis_aof_current_size_bytes", aof.bytes(), "Size of the append-only file.");
+        page.gauge("redis_aof_rewrite_in_progress", aof.rewriting(), "Whether a rewrite is under way.");
+        page.gauge("redis_aof_last_bgrewrite_status", aof.lastRewriteOk(), "Whether the last rewrite succeeded.");
+        page.gauge("redis_aof_last_write_status", aof.lastWriteOk(), "Whether the last write to the append-only file succeeded.");
+        page.counter("dunlin_aof_delayed_syncs_total", aof.delayed(), "Times that writes waited too long for the disk.");
+    }
+
+    private static void replication(Metrics page, Reading.Links links, InfoFacts.Stats stats) {
+        page.gauge("redis_connected_slaves", links.replicas(), "Replicas that are connected.");
+        page.gauge("redis_master_repl_offset", links.offset(), "Offset of the replication log.");
+        page.gauge("dunlin_replica_lag_bytes", links.lagBytesMax(), "What the slowest replica has not acknowledged yet.");
+        page.gauge("dunlin_replica_silence_seconds", links.silentMsMax() / 1e3, "The longest time since a replica was last heard from.");
+        page.counters("dunlin_syncs_total", by("kind", Map.of("full", stats.fullSyncs(), "partial", stats.partialSyncs())),
+                "Syncs that replicas were given.");
+        if (links.replica()) {
+            LinkState link = links.toPrimary();
+            page.gauge("redis_master_link_up", link == LinkState.CONNECTED, "Whether this replica follows its primary.");
+            page.gauge("redis_master_sync_in_progress", link == LinkState.TRANSFER || link == LinkState.LOADING,
+                    "Whether this replica is in a full sync.");
+        }
+    }
+
+    private static void cluster(Metrics page, ClusterView view, InfoFacts.Membership membership) {
+        page.gauge("redis_cluster_state", view.health().ok(), "Whether the cluster's state is ok, as this node sees it.");
+        page.gauge("redis_cluster_slots_assigned", view.health().slotsAssigned(), "Slots that have an owner.");
+        page.gauge("redis_cluster_slots_ok", view.health().slotsOk(), "Slots whose owner is well.");
+        page.gauge("redis_cluster_slots_pfail", view.health().slotsPfail(), "Slots whose owner this node suspects.");
+        page.gauge("redis_cluster_slots_fail", view.health().slotsFail(), "Slots whose owner has failed.");
+        page.gauge("redis_cluster_known_nodes", view.nodes().size(), "Nodes of the cluster.");
+        page.gauge("redis_cluster_size", view.health().size(), "Primaries that have slots.");
+        page.gauge("redis_cluster_current_epoch", view.currentEpoch(),
+                "The cluster's epoch, which rises with elections and moves of slots.");
+        page.gauge("dunlin_cluster_owned_slots", view.me().slots().count(), "Slots of this node.");
+        page.gauge("dunlin_cluster_open_slots", view.migrating().size() + view.importing().size(),
+                "Slots that this node has marked as migrating or importing.");
+        page.counter("dunlin_lease_waits_total", membership.leaseWaits(),
+                "Times that clients waited because the primary's lease had lapsed.");
+    }
+    // spotless:on
+}

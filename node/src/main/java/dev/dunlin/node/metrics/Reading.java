@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.metrics;
+
+import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.observe.CommandLog;
+import dev.dunlin.node.observe.InfoFacts;
+import dev.dunlin.node.observe.LatencyHistogram;
+import dev.dunlin.node.replication.LinkState;
+import dev.dunlin.node.replication.ReplicaProgress;
+import dev.dunlin.node.replication.ReplicaState;
+import dev.dunlin.node.replication.Replication;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The facts about a node at one instant.
+///
+/// Thread: taken on the node's loop. It shares nothing that the loop changes, so another thread can make the page from it.
+///
+/// @param cluster null without a cluster, and until the node has joined it
+public record Reading(
+        InfoFacts.Server server,
+        InfoFacts.Clients clients,
+        InfoFacts.Memory memory,
+        InfoFacts.Persistence persistence,
+        InfoFacts.Aof appendOnly,
+        InfoFacts.Stats stats,
+        List<InfoFacts.Keys> keyspace,
+        List<Calls> commands,
+        Durations durations,
+        Map<String, Long> errors,
+        int slowCommands,
+        Links links,
+        InfoFacts.@Nullable Membership membership,
+        @Nullable ClusterView cluster) {
+
+    /// The calls of one command.
+    record Calls(String name, long count, double seconds, long rejected, long failed) {
+        static Calls of(InfoFacts.CommandCalls of) {
+            return new Calls(
+                    of.name(), of.calls(), of.microseconds() / 1e6, of.rejected(), of.failed());
+        }
+    }
+
+    /// How long the calls of all commands took. A histogram for each command would be thousands of series for each node.
+    record Durations(double[] boundsSeconds, long[] counts, double sumSeconds) {
+        static Durations of(List<InfoFacts.CommandCalls> commands) {
+            double[] bounds = {
+                1e-6,
+                5e-6,
+                1e-5,
+                5e-5,
+                1e-4,
+                5e-4,
+                0.001,
+                0.005,
+                0.01,
+                0.05,
+                0.1,
+                0.5,
+                Double.POSITIVE_INFINITY
+            };
+            long[] counts = new long[bounds.length];
+            long microseconds = 0;
+            for (InfoFacts.CommandCalls command : commands) {
+                LatencyHistogram histogram = command.histogram();
+                if (histogram != null) {
+                    histogram.addTo(counts, bounds);
+                    microseconds += command.microseconds();
+                }
+            }
+            return new Durations(bounds, counts, microseconds / 1e6);
+        }
+    }
+
+    /// The links to the primary and to replicas. Replicas choose their addresses, so only the worst figures of all of them are kept.
+    record Links(
+            boolean replica,
+            LinkState toPrimary,
+            long offset,
+            int replicas,
+            long lagBytesMax,
+            long silentMsMax) {
+        static Links of(Replication replication, long nowMs) {
+            long offset = replication.log().offset();
+            long lagBytes = 0;
+            long silentMs = 0;
+            for (ReplicaProgress replica : replication.acks().replicas()) {
+                if (replica.state() == ReplicaState.ONLINE && replica.ackOffset() > 0) {
+                    lagBytes = Math.max(lagBytes, offset - replica.ackOffset());
+                    silentMs = Math.max(silentMs, replica.lagMs(nowMs));
+                }
+            }
+            return new Links(
+                    replication.isReplica(),
+                    replication.linkState(),
+                    offset,
+                    replication.acks().replicas().size(),
+                    lagBytes,
+                    silentMs);
+        }
+    }
+
+    /// Reads a node. On its loop.
+    public static Reading of(InfoFacts facts, NodeServices node) {
+        List<InfoFacts.CommandCalls> commands = facts.commands();
+        ClusterMember member = node.cluster();
+        return new Reading(
+                facts.server(),
+                facts.clients(),
+                facts.memory(),
+                facts.persistence(),
+                facts.appendOnly(),
+                facts.stats(),
+                facts.keyspace(),
+                commands.stream().map(Calls::of).toList(),
+                Durations.of(commands),
+                Map.copyOf(facts.errors()),
+                node.observation().log(CommandLog.Kind.SLOW).size(),
+                Links.of(node.replication(), node.clockMs()),
+                facts.membership(),
+                member == null ? null : member.view());
+    }
+}

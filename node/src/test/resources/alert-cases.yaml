@@ -1,0 +1,187 @@
+# SPDX-License-Identifier: Apache-2.0
+# For `promtool test rules`. In each case one alert fires for the instance "bad", and none for "good" or for another job.
+rule_files:
+  - ../../../../deploy/helm/dunlin/files/alerts.yaml
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="dunlin",instance="bad"}', values: 0+0x20}
+      - {series: 'up{job="dunlin",instance="good"}', values: 1+0x20}
+      - {series: 'up{job="redis",instance="other"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinDown",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'redis_up{job="dunlin",instance="bad"}', values: 0+0x20}
+      - {series: 'redis_up{job="dunlin",instance="good"}', values: 1+0x20}
+      - {series: 'redis_up{job="redis",instance="other"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinNodeStalled",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_ready{job="dunlin",instance="bad"}', values: 0+0x20}
+      - {series: 'dunlin_ready{job="dunlin",instance="good"}', values: 1+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinNodeNotReady",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'redis_cluster_state{job="dunlin",instance="bad"}', values: 0+0x20}
+      - {series: 'redis_cluster_state{job="dunlin",instance="good"}', values: 0+0x20}
+      - {series: 'redis_cluster_slots_assigned{job="dunlin",instance="bad"}', values: 16384+0x20}
+      - {series: 'redis_cluster_slots_assigned{job="dunlin",instance="good"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinClusterDown",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'redis_cluster_slots_fail{job="dunlin",instance="bad"}', values: 5461+0x20}
+      - {series: 'redis_cluster_slots_fail{job="dunlin",instance="good"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinSlotsFailed",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'redis_master_link_up{job="dunlin",instance="bad"}', values: 0+0x20}
+      - {series: 'redis_master_link_up{job="dunlin",instance="good"}', values: 1+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinReplicaLinkDown",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'redis_connected_slaves{job="dunlin",instance="bad"}', values: 0+0x20}
+      - {series: 'redis_connected_slaves{job="dunlin",instance="good"}', values: 1+0x20}
+      - {series: 'dunlin_cluster_owned_slots{job="dunlin",instance="bad"}', values: 8192+0x20}
+      - {series: 'dunlin_cluster_owned_slots{job="dunlin",instance="good"}', values: 8192+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinReplicasLost",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_replica_lag_bytes{job="dunlin",instance="bad"}', values: 20000000+0x20}
+      - {series: 'dunlin_replica_lag_bytes{job="dunlin",instance="good"}', values: 2000000+0x20}
+      - {series: 'redis_master_repl_offset{job="dunlin",instance="bad"}', values: 0+60000000x20}
+      - {series: 'redis_master_repl_offset{job="dunlin",instance="good"}', values: 0+60000000x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinReplicaLagging",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_syncs_total{job="dunlin",instance="bad",kind="full"}', values: 0+1x20}
+      - {series: 'dunlin_syncs_total{job="dunlin",instance="good",kind="full"}', values: 2+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinFullSyncsRepeat",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'redis_memory_used_bytes{job="dunlin",instance="bad"}', values: 95+0x20}
+      - {series: 'redis_memory_used_bytes{job="dunlin",instance="good"}', values: 95+0x20}
+      - {series: 'redis_memory_max_bytes{job="dunlin",instance="bad"}', values: 100+0x20}
+      - {series: 'redis_memory_max_bytes{job="dunlin",instance="good"}', values: 0+0x20}
+      - {series: 'redis_instance_info{job="dunlin",instance="bad",maxmemory_policy="noeviction"}', values: 1+0x20}
+      - {series: 'redis_instance_info{job="dunlin",instance="good",maxmemory_policy="noeviction"}', values: 1+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinMemoryNearlyFull",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'redis_errors_total{job="dunlin",instance="bad",err="OOM"}', values: 0+5x20}
+      - {series: 'redis_errors_total{job="dunlin",instance="good",err="OOM"}', values: 7+0x20}
+      - {series: 'redis_errors_total{job="dunlin",instance="bad",err="MOVED"}', values: 0+0x20}
+      - {series: 'redis_errors_total{job="dunlin",instance="good",err="MOVED"}', values: 0+5x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinWritesRefused",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'redis_rdb_last_bgsave_status{job="dunlin",instance="bad"}', values: 1+0x20}
+      - {series: 'redis_rdb_last_bgsave_status{job="dunlin",instance="good"}', values: 1+0x20}
+      - {series: 'redis_aof_last_write_status{job="dunlin",instance="bad"}', values: 0+0x20}
+      - {series: 'redis_aof_last_write_status{job="dunlin",instance="good"}', values: 1+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinDiskFailing",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_loop_busy_seconds_total{job="dunlin",instance="bad"}', values: 0+58x20}
+      - {series: 'dunlin_loop_busy_seconds_total{job="dunlin",instance="good"}', values: 0+40x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinNodeSaturated",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'redis_connected_clients{job="dunlin",instance="bad"}', values: 95+0x20}
+      - {series: 'redis_connected_clients{job="dunlin",instance="good"}', values: 80+0x20}
+      - {series: 'redis_config_maxclients{job="dunlin",instance="bad"}', values: 100+0x20}
+      - {series: 'redis_config_maxclients{job="dunlin",instance="good"}', values: 100+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinClientsNearLimit",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'redis_acl_access_denied_auth_total{job="dunlin",instance="bad"}', values: 0+60x20}
+      - {series: 'redis_acl_access_denied_auth_total{job="dunlin",instance="good"}', values: 0+1x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinLoginsFailing",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_controlplane_cluster_reachable{job="dunlin",instance="bad"}', values: 0+0x20}
+      - {series: 'dunlin_controlplane_cluster_reachable{job="dunlin",instance="good"}', values: 1+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinClusterUnreachable",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_controlplane_findings{job="dunlin",instance="bad",severity="error"}', values: 1+0x20}
+      - {series: 'dunlin_controlplane_findings{job="dunlin",instance="good",severity="error"}', values: 0+0x20}
+      - {series: 'dunlin_controlplane_findings{job="dunlin",instance="bad",severity="info"}', values: 0+0x20}
+      - {series: 'dunlin_controlplane_findings{job="dunlin",instance="good",severity="info"}', values: 1+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinClusterUnhealthy",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_controlplane_workflow_stalled{job="dunlin",instance="bad"}', values: 0+0x20}
+      - {series: 'dunlin_controlplane_workflow_stalled{job="dunlin",instance="good"}', values: 0+0x20}
+      - {series: 'dunlin_controlplane_last_workflow_failed{job="dunlin",instance="bad"}', values: 1+0x20}
+      - {series: 'dunlin_controlplane_last_workflow_failed{job="dunlin",instance="good"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinWorkflowStuck",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_controlplane_files_unusable{job="dunlin",instance="bad"}', values: 1+0x20}
+      - {series: 'dunlin_controlplane_files_unusable{job="dunlin",instance="good"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinControlPlaneFileUnusable",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_controlplane_certificate_expiry_timestamp_seconds{job="dunlin",instance="bad"}', values: 86400+0x20}
+      - {series: 'dunlin_controlplane_certificate_expiry_timestamp_seconds{job="dunlin",instance="good"}', values: 2592000+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinControlPlaneCertificateExpiring",instance="bad"}', value: 1}]
