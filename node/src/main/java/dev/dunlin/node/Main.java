@@ -2,6 +2,7 @@
 package dev.dunlin.node;
 
 import dev.dunlin.clusterbus.store.NodesConfException;
+import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.ConfigException;
 import dev.dunlin.node.config.Directives;
@@ -46,6 +47,7 @@ public final class Main {
         if (!words.isEmpty() && words.getFirst().equals("check-rdb")) {
             System.exit(CheckRdb.run(words.subList(1, words.size()), System.out));
         }
+        BufferShares.ofProcess().sizePool();
         System.exit(run(words));
     }
 

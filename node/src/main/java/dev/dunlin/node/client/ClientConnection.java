@@ -192,9 +192,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         long base = buffer.memoryAddress();
         long from = base + buffer.readerIndex();
         long to = base + buffer.writerIndex();
-        long done = processor.process(this, parser, from, to);
-        processing = false;
-        buffer.readerIndex((int) (done - base));
+        try {
+            buffer.readerIndex((int) (processor.process(this, parser, from, to) - base));
+        } finally {
+            processing = false;
+        }
     }
 
     /// Runs the bytes received in this turn at once, without waiting for other clients.
@@ -504,7 +506,17 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
             return;
         }
         channel.config().setAutoRead(true);
-        processRest();
+        try {
+            processRest();
+        } catch (RuntimeException | Error e) {
+            failed(e);
+        }
+    }
+
+    /// Closes the connection after an unexpected exception, which must not affect other clients.
+    void failed(Throwable cause) {
+        processor.fault(client, cause);
+        close();
     }
 
     @Override

@@ -186,9 +186,7 @@ public final class CommandProcessor {
         try {
             connection.processRemaining();
         } catch (Throwable e) {
-            // An error in one client's commands must not affect the others.
-            fault(connection.client(), e);
-            connection.close();
+            connection.failed(e);
         }
     }
 
@@ -212,9 +210,7 @@ public final class CommandProcessor {
                     consumed = execute(connection, first, lastRequest[i], consumed, parsedTo[i]);
                 }
             } catch (Throwable e) {
-                // An error in one client's commands must not affect the others.
-                fault(connection.client(), e);
-                connection.close();
+                connection.failed(e);
             }
             connection.consumedArrived(consumed);
             queueReplies(connection);
@@ -375,7 +371,8 @@ public final class CommandProcessor {
             } catch (Throwable e) {
                 // The next client must not get the part that was written.
                 reply.finish(ByteBuf::release);
-                throw e;
+                connection.failed(e);
+                return;
             }
             connection.queue(reply, vouches(), safety.dependence(safety.mark()), turn);
         });

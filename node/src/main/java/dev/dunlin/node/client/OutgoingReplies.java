@@ -83,9 +83,13 @@ final class OutgoingReplies {
         if (pending == null || pending.isEmpty() || bytes > reply.capacity() / 4) {
             return reply;
         }
-        ByteBuf copy = channel.alloc().directBuffer(bytes, bytes).writeBytes(reply);
-        reply.release();
-        return copy;
+        try {
+            ByteBuf copy = channel.alloc().directBuffer(bytes, bytes).writeBytes(reply);
+            reply.release();
+            return copy;
+        } catch (OutOfMemoryError full) {
+            return reply;
+        }
     }
 
     /// Releases what is queued; the client will not get it.

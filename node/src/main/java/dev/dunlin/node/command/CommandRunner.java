@@ -2,6 +2,7 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.RegionFull;
@@ -29,6 +30,7 @@ public final class CommandRunner {
     private final WriteLog log;
     private final LogUnit unit;
     private final Removals removals;
+    private final long replyBytesMax = BufferShares.ofProcess().clientBytes();
 
     /// The queued command that EXEC runs.
     private final Args queuedArgs;
@@ -171,9 +173,7 @@ public final class CommandRunner {
             reply.queued();
             return true;
         }
-        reply.mayWait(ready.has(Flag.READONLY));
-        call(client, ready, args, reply);
-        reply.mayWait(false);
+        callAlone(client, ready, args, reply);
         if (waitsForRoom) {
             waitsForRoom = false;
             return false;
@@ -197,6 +197,25 @@ public final class CommandRunner {
             ctx.blockedKeys().serve(ctx, this, nowMs);
         }
         return true;
+    }
+
+    /// Calls a command that is not part of another one, and deals with a reply for which there is no room.
+    private void callAlone(Client client, Command command, Args args, ReplyWriter reply) {
+        long mark = reply.mark();
+        boolean dropped;
+        reply.mayWait(command.has(Flag.READONLY));
+        reply.beginDroppable(replyBytesMax);
+        try {
+            call(client, command, args, reply);
+        } finally {
+            reply.mayWait(false);
+            dropped = reply.endDroppable(mark);
+        }
+        if (dropped) {
+            wantedReplies = mark;
+            ctx.services().stats().countError(RespError.REPLY_DROPPED);
+            reply.error(RespError.REPLY_DROPPED);
+        }
     }
 
     private static boolean willBeQueued(Client client, Command command) {
@@ -272,8 +291,10 @@ public final class CommandRunner {
             reply.rewind(mark);
             waitsForRoom = true;
         } catch (RuntimeException | OutOfMemoryError e) {
+            // Keys that have expired on the way are among the effects.
+            boolean changed = ctx.dirty() != dirtyBefore || effects.count() > 0;
             effects.clear();
-            if (ctx.dirty() != dirtyBefore || e instanceof RegionFull) {
+            if (changed || e instanceof RegionFull) {
                 throw Invariant.broken("data has changed and the log was not told", e);
             }
             throw e;

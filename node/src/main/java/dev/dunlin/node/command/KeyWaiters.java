@@ -4,6 +4,7 @@ package dev.dunlin.node.command;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -182,6 +183,11 @@ public final class KeyWaiters {
         reply.begin(waiter.client.resp3());
         try {
             runner.retry(waiter.client, waiter.command.command(), args, reply);
+        } catch (RuntimeException | Error e) {
+            // The next client must not get the part that was written.
+            reply.finish(ByteBuf::release);
+            waiter.client.link().close();
+            throw e;
         } finally {
             trying = null;
         }

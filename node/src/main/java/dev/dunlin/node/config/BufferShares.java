@@ -18,8 +18,18 @@ public record BufferShares(long directBytes) {
     private static final long SNAPSHOT_BYTES_MAX = 256L << 20;
     private static final long FILE_BYTES_MAX = 64L << 20;
 
+    private static final int PAGE_BYTES = 8192;
+
     public static BufferShares ofProcess() {
         return new BufferShares(PlatformDependent.maxDirectMemory());
+    }
+
+    /// Makes the chunks of Netty's pool small beside N: between 256 KiB and the usual 4 MiB. One small buffer keeps its whole chunk, so a few
+    /// large chunks that are nearly empty would leave no memory for a long request. Must be called before the first buffer is allocated.
+    public void sizePool() {
+        long pages = Math.clamp(directBytes / 128, 256 << 10, 4 << 20) / PAGE_BYTES;
+        int order = Long.numberOfTrailingZeros(Long.highestOneBit(pages));
+        System.getProperties().putIfAbsent("io.netty.allocator.maxOrder", Integer.toString(order));
     }
 
     /// {@return what requests and replies of all clients may take}

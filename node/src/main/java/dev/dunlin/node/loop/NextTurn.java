@@ -16,6 +16,6 @@ public final class NextTurn {
     public static void run(EventLoop loop, Runnable task) {
         // The event loop adds scheduled tasks that are due to its queue once per
         // turn, before it runs the queue.
-        loop.schedule(task, 0, TimeUnit.NANOSECONDS);
+        loop.schedule(Failures.reported(task), 0, TimeUnit.NANOSECONDS);
     }
 }

@@ -4,6 +4,8 @@ package dev.dunlin.node.loop;
 import dev.dunlin.clusterbus.SteadyClock;
 import dev.dunlin.clusterbus.model.Invariant;
 import io.netty.channel.EventLoop;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -37,7 +39,7 @@ public final class NodeLoop {
     private long unixMs;
     private long pauseThresholdMs = Long.MAX_VALUE;
     private Runnable pauseListener = () -> {};
-    private Runnable onBroken = () -> {};
+    private volatile Runnable onBroken = () -> {};
     private boolean broken;
 
     /// How many tasks are running, one within the other.
@@ -54,9 +56,34 @@ public final class NodeLoop {
         this.unixMs = wallClock.getAsLong();
     }
 
-    /// Sets what ends the node; see [#endsNode]. Call this before the node serves.
+    /// Sets what ends the node: after a broken invariant ([#endsNode]), and after any exception that escapes a task, because nobody knows
+    /// what that task has left undone. Call this before the node serves.
     public void onBroken(Runnable end) {
         onBroken = end;
+        eventLoop.execute(() ->
+                Thread.currentThread().setUncaughtExceptionHandler((_, cause) -> escaped(cause)));
+    }
+
+    /// {@return an executor for work that may wait; an exception that escapes such work ends the node too}
+    public ExecutorService newBackground() {
+        return Executors.newThreadPerTaskExecutor(
+                Thread.ofVirtual()
+                        .uncaughtExceptionHandler((_, cause) -> escaped(cause))
+                        .factory());
+    }
+
+    /// Any thread.
+    private void escaped(Throwable cause) {
+        if (eventLoop.isShuttingDown()) {
+            LOG.debug("a task failed while the node was closing", cause);
+        } else if (!eventLoop.inEventLoop()) {
+            offer(() -> escaped(cause));
+        } else {
+            endsNode(
+                    cause instanceof Invariant.Broken
+                            ? cause
+                            : Invariant.broken("a task has failed", cause));
+        }
     }
 
     /// Decides what to do about an unexpected exception. A broken invariant ends the node, so that a replica takes over, because
@@ -86,8 +113,8 @@ public final class NodeLoop {
             loop.tasks++;
             try {
                 task.run();
-            } catch (Invariant.Broken e) {
-                loop.endsNode(e);
+            } catch (RuntimeException | Error e) {
+                loop.escaped(e);
             } finally {
                 loop.tasks--;
             }

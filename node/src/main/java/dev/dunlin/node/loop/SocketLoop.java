@@ -25,7 +25,13 @@ final class SocketLoop extends SingleThreadIoEventLoop {
     @Override
     protected int runIo() {
         turns++;
-        return super.runIo();
+        try {
+            return super.runIo();
+        } catch (RuntimeException | Error e) {
+            // This ends the node, which needs its loop to close its files.
+            Failures.report(e);
+            return 0;
+        }
     }
 
     /// {@return how often the loop has looked at its sockets; on its thread}

@@ -272,6 +272,9 @@ final class AofLoad {
                         return wrong;
                     },
                     bytesBefore + batch.fileOffset());
+            if (batch.isOversized()) {
+                awaitApplied();
+            }
         }
         awaitApplied();
         loader[0]

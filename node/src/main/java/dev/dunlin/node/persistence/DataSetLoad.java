@@ -100,6 +100,10 @@ public final class DataSetLoad {
                     onRead.run();
                 }
                 submit(() -> apply(batch));
+                if (batch.isOversized()) {
+                    inFlight.acquire(BATCHES_IN_FLIGHT);
+                    inFlight.release(BATCHES_IN_FLIGHT);
+                }
             }
         } catch (IOException e) {
             submit(() -> finish(new LoadResult.Failed(String.valueOf(e.getMessage()))));
@@ -112,6 +116,7 @@ public final class DataSetLoad {
     private void submit(Runnable task) {
         if (!loop.offerNextTurn(task)) {
             cancelled = true;
+            inFlight.release(BATCHES_IN_FLIGHT);
         }
     }
 
@@ -126,6 +131,7 @@ public final class DataSetLoad {
         inFlight.release();
         if (problem != null) {
             cancelled = true;
+            inFlight.release(BATCHES_IN_FLIGHT);
             finish(new LoadResult.Failed("before byte " + batch.fileOffset() + ": " + problem));
         } else if (batch.last()) {
             finish(new LoadResult.Loaded(loader.streamDatabase()));

@@ -3,6 +3,7 @@ package dev.dunlin.node.persistence;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.node.loop.Failures;
 import dev.dunlin.node.loop.NextTurn;
 import dev.dunlin.node.replication.SnapshotPace;
 import dev.dunlin.node.replication.SnapshotSource;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// The loop never waits. While the queue is full it takes no slices, and it continues when the writer reports that half of them
-/// are written. So the queue bounds the memory ([#QUEUE_SLICES] slices of 64 KiB at most), however slow the disk is.
+/// are written. So the queue bounds the memory ([#QUEUE_SLICES] slices of 64 KiB; a longer one counts as several), however slow the disk is.
 /// [SnapshotPace] decides how much of the loop's time the job takes.
 ///
 /// States: RUNNING -> STOPPING (cancelled, or the source has failed) or FINISHING -> ended. There is exactly one [Outcome],
@@ -152,7 +153,7 @@ public final class SnapshotJob {
             do {
                 // While the queue is full there is nothing to do:
                 // the writer calls when there is room.
-                if (!takesSlices() || slicesQueued == QUEUE_SLICES || !takeSlice(bytes)) {
+                if (!takesSlices() || slicesQueued >= QUEUE_SLICES || !takeSlice(bytes)) {
                     return;
                 }
                 nowNs = System.nanoTime();
@@ -188,8 +189,12 @@ public final class SnapshotJob {
             return;
         }
         bytesTaken += slice.readableBytes();
-        slicesQueued++;
+        slicesQueued += weight(slice);
         orders.add(new Order.Write(slice));
+    }
+
+    private static int weight(ByteBuf slice) {
+        return Math.max(1, slice.readableBytes() / SnapshotPace.SLICE_BYTES);
     }
 
     private void stop(Outcome why) {
@@ -231,7 +236,7 @@ public final class SnapshotJob {
     }
 
     private void written(int slices) {
-        boolean wasFull = slicesQueued == QUEUE_SLICES;
+        boolean wasFull = slicesQueued >= QUEUE_SLICES;
         slicesQueued -= slices;
         if (wasFull) {
             schedule();
@@ -260,13 +265,13 @@ public final class SnapshotJob {
         while (true) {
             switch (orders.take()) {
                 case Order.Write(ByteBuf slice) -> {
+                    unreported += weight(slice);
                     try {
                         output.write(slice);
                     } finally {
                         slice.release();
                     }
-                    unreported++;
-                    if (unreported == QUEUE_SLICES / 2) {
+                    if (unreported >= QUEUE_SLICES / 2) {
                         int slices = unreported;
                         unreported = 0;
                         post(() -> written(slices));
@@ -290,7 +295,7 @@ public final class SnapshotJob {
 
     private void post(Runnable task) {
         try {
-            loop.execute(task);
+            loop.execute(Failures.reported(task));
         } catch (RejectedExecutionException ended) {
             LOG.debug("loop has ended", ended);
         }

@@ -2,6 +2,8 @@
 package dev.dunlin.node.replication;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.node.loop.Failures;
+import dev.dunlin.node.loop.ReceiveBuffers;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -125,7 +127,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
                     .execute(() -> {
                         Runnable next = resolved(channels, primaryHost, primaryPort);
                         try {
-                            loop.execute(next);
+                            loop.execute(Failures.reported(next));
                         } catch (RejectedExecutionException ended) {
                             LOG.debug("loop has ended", ended);
                         }
@@ -260,6 +262,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
                         .option(
                                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
                                 (int) Math.min(config.timeoutMs(), Integer.MAX_VALUE))
+                        .option(ChannelOption.RECVBUF_ALLOCATOR, new ReceiveBuffers())
                         .handler(this)
                         .connect(address);
         socket = new PeerSocket(connecting.channel());

@@ -4,6 +4,7 @@ package dev.dunlin.node.replication;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.node.offheap.MappedBuffer;
 import dev.dunlin.node.offheap.Memory;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
@@ -106,7 +107,7 @@ public final class ReplicationLog implements AutoCloseable {
 
     /// A log at offset 0, without backlog.
     public ReplicationLog(int chunkBytes, long backlogBytes) {
-        this(chunkBytes, backlogBytes, LogMemory::allocate);
+        this(chunkBytes, backlogBytes, MappedBuffer::allocate);
     }
 
     /// Same, but with memory that tests can make fail.

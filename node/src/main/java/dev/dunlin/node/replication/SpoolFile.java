@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.node.loop.Failures;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
@@ -188,7 +189,7 @@ final class SpoolFile implements AutoCloseable {
     /// Passes a result to the loop, or drops it when the loop has ended.
     private void post(Runnable result, Runnable drop) {
         try {
-            loop.execute(result);
+            loop.execute(Failures.reported(result));
         } catch (RejectedExecutionException ended) {
             LOG.debug("loop has ended", ended);
             drop.run();

@@ -3,6 +3,7 @@ package dev.dunlin.node.resp;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.node.offheap.MappedBuffer;
 import dev.dunlin.node.offheap.Memory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -74,6 +75,12 @@ public final class ReplyWriter {
 
     private boolean mayWait;
 
+    /// From how many bytes a reply is dropped; 0 when it never is.
+    private long droppedFromBytes;
+
+    /// Whether a reply is being written to a buffer that is overwritten again and again, because there was no room for it.
+    private boolean dropping;
+
     /// For replies that are short, or that nobody reads.
     public ReplyWriter(ByteBufAllocator allocator) {
         this(allocator, bytes -> {});
@@ -88,6 +95,25 @@ public final class ReplyWriter {
     /// Sets whether the following replies may be interrupted by [NoRoom]. Only a command that changes nothing can be run again.
     public void mayWait(boolean yes) {
         mayWait = yes;
+    }
+
+    /// From now on, a reply for which there is no memory is dropped. So a command that has changed something always runs
+    /// to its end.
+    ///
+    /// @param bytesMax the most that the replies to one client may take
+    public void beginDroppable(long bytesMax) {
+        droppedFromBytes = bytesMax;
+    }
+
+    /// {@return whether there was no memory for the reply since [#beginDroppable]} Then all that was written since `mark` is gone.
+    public boolean endDroppable(long mark) {
+        droppedFromBytes = 0;
+        if (!dropping) {
+            return false;
+        }
+        dropping = false;
+        rewind(mark);
+        return true;
     }
 
     /// Starts replies to one client.
@@ -150,6 +176,9 @@ public final class ReplyWriter {
 
     /// Drops everything that was written since `mark`.
     public void rewind(long mark) {
+        if (dropping) {
+            return;
+        }
         int buffers = (int) (mark >>> 32);
         int bytes = (int) mark;
         // 0 bytes: there was no current buffer then, because one is only taken to be written to.
@@ -379,6 +408,9 @@ public final class ReplyWriter {
     /// Encoded bytes that several clients get. They are not copied: each client's socket sends from `encoded`, which must not
     /// change any more. The caller still releases it.
     public void shared(ByteBuf encoded) {
+        if (dropping) {
+            return;
+        }
         putAway(current);
         current = null;
         at = 0;
@@ -434,19 +466,41 @@ public final class ReplyWriter {
     }
 
     private void nextBuffer(long bytes) {
+        if (dropping) {
+            at = start;
+            limit = start + Math.max(BUFFER_BYTES, bytes);
+            return;
+        }
         ByteBuf full = current;
         int usualBytes = full == null ? FIRST_BUFFER_BYTES : BUFFER_BYTES;
         int nextBytes = (int) Math.max(usualBytes, bytes);
         if (mayWait && takenBytes + nextBytes > SMALL_BYTES_MAX) {
             room.require(takenBytes + nextBytes);
         }
-        ByteBuf next = allocator.directBuffer(nextBytes);
+        ByteBuf next = allocate(nextBytes);
         takenBytes += next.capacity();
         putAway(full);
         current = next;
         start = next.memoryAddress();
         at = start;
-        limit = start + next.capacity();
+        limit = start + nextBytes;
+    }
+
+    private ByteBuf allocate(int bytes) {
+        if (droppedFromBytes == 0) {
+            return allocator.directBuffer(bytes);
+        }
+        try {
+            return takenBytes + bytes < droppedFromBytes ? allocator.directBuffer(bytes) : drop();
+        } catch (OutOfMemoryError full) {
+            return drop();
+        }
+    }
+
+    private ByteBuf drop() {
+        ByteBuf scratch = MappedBuffer.longest();
+        dropping = true;
+        return scratch;
     }
 
     private static byte[] bytes(String text) {

@@ -100,6 +100,8 @@ public final class RespError {
         return of("MISCONF Errors writing to the AOF file: " + reason);
     }
 
+    public static final RespError REPLY_DROPPED =
+            of("ERR the command has run, but there is no memory for its reply");
     public static final RespError OOM =
             of("OOM command not allowed when used memory > 'maxmemory'.");
     public static final RespError SAVE_FAILED_NO_WRITES =

@@ -84,7 +84,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -110,7 +109,7 @@ public final class Node implements AutoCloseable, NodeServices {
     private final HotSettings hotSettings;
     private final boolean clustered;
     private final EventLoopGroup group;
-    private final ExecutorService background = Executors.newVirtualThreadPerTaskExecutor();
+    private final ExecutorService background;
     private final NodeLoop loop;
     private final Keyspace keyspace;
     private final KeyspaceStats stats = new KeyspaceStats();
@@ -158,6 +157,7 @@ public final class Node implements AutoCloseable, NodeServices {
         Transport transport = Transport.choose(settings.get(Directives.IO_TRANSPORT));
         group = transport.singleThread("node-" + settings.get(Directives.PORT));
         loop = new NodeLoop(group.next(), wallClock);
+        background = loop.newBackground();
         clustered = settings.get(Directives.CLUSTER_ENABLED);
         var random = new SecureRandom();
         observation = new Observation(transport.label(), loop.nowMs(), random);

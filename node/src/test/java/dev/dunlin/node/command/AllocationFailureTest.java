@@ -134,6 +134,10 @@ class AllocationFailureTest {
                 reply = failing.run(ours, command);
             }
             recover();
+            if (new String(reply, ISO_8859_1).startsWith("-ERR the command has run")) {
+                // The following commands show whether that is true.
+                return true;
+            }
             assertThat(new String(reply, ISO_8859_1))
                     .as("%s", command)
                     .isEqualTo(new String(expected, ISO_8859_1));

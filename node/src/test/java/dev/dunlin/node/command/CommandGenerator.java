@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Random;
 
 /// Random commands of one family: mostly sensible, often at the edge, sometimes nonsense.
-enum CommandGenerator implements Family {
+public enum CommandGenerator implements Family {
     STRINGS {
         @Override
         public List<String> next(Random r) {

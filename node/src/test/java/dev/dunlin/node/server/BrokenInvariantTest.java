@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.node.loop.NextTurn;
+import dev.dunlin.node.loop.NodeLoop;
+import io.netty.channel.DefaultEventLoop;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node with a broken invariant must not keep serving: its replica has good data.
 class BrokenInvariantTest {
@@ -47,13 +52,37 @@ class BrokenInvariantTest {
 
     @Test
     void givenWorkBetweenCommands_whenItBreaksAnInvariant_thenTheNodeEnds() throws Exception {
-        var loop = new dev.dunlin.node.loop.NodeLoop(new io.netty.channel.DefaultEventLoop());
+        var loop = new NodeLoop(new DefaultEventLoop());
         try {
             loop.onBroken(ended::countDown);
 
             loop.submit(() -> {
                 throw Invariant.broken("one and one is three");
             });
+
+            assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            loop.eventLoop().shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"task", "slice", "background"})
+    void givenWorkBetweenCommands_whenAnExceptionEscapesIt_thenTheNodeEnds(String kind)
+            throws Exception {
+        var loop = new NodeLoop(new DefaultEventLoop());
+        Runnable failing =
+                () -> {
+                    throw new OutOfMemoryError("as the test wants");
+                };
+        try (var background = loop.newBackground()) {
+            loop.onBroken(ended::countDown);
+
+            switch (kind) {
+                case "task" -> loop.submit(failing);
+                case "slice" -> loop.submit(() -> NextTurn.run(loop.eventLoop(), failing));
+                default -> background.execute(failing);
+            }
 
             assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
         } finally {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -177,6 +178,28 @@ class DumpInteropTest {
             return Files.readString(file);
         } catch (java.io.IOException e) {
             return e.toString();
+        }
+    }
+
+    @Test
+    void givenLongStringsThatRedisHasCompressed_whenLoaded_thenTheyAreTheSame() throws Exception {
+        var random = new Random(1);
+        String theirDigest;
+        try (var redis = new Redis(dir);
+                var c = new RawConnection(redis.port)) {
+            var text = new StringBuilder();
+            while (text.length() < 3_000_000) {
+                text.repeat("word" + random.nextInt(2000), 1 + random.nextInt(3));
+            }
+            c.call("SET", "text", text.toString(), "EX", "10000");
+            c.call("SETBIT", "zeros", "20000000", "1");
+            theirDigest = digest(redis.port);
+            save(redis.port);
+        }
+        assertThat(Files.size(dir.resolve("dump.rdb"))).isLessThan(2_000_000);
+
+        try (Node node = dunlin(dir)) {
+            assertThat(digest(node.port())).isEqualTo(theirDigest);
         }
     }
 }

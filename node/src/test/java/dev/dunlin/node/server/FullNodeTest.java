@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -343,6 +344,47 @@ class FullNodeTest {
             assertThat(c.call("GET", "huge")).startsWith("-ERR the reply takes more than");
 
             assertThat(c.call("GETRANGE", "huge", "-3", "-1")).isEqualTo("$end");
+        }
+    }
+
+    @Test
+    void givenAWriteWhoseReplyNeverFits_whenItRuns_thenTheClientIsToldThatItRan() throws Exception {
+        try (var node = start();
+                var c = new RawConnection(node.port())) {
+            for (int i = 0; i < 50; i++) {
+                c.call("RPUSH", "list", "x".repeat(1 << 20));
+            }
+            c.call("SETRANGE", "huge", "60000000", "end");
+
+            c.send(
+                    "PING\r\nLPOP list 49\r\nMULTI\r\nINCR n\r\nGETDEL huge\r\nINCR list\r\nINCR n\r\nEXEC\r\n");
+
+            assertThat(c.reply()).isEqualTo("+PONG");
+            assertThat(c.reply()).startsWith("-ERR the command has run");
+            assertThat(Stream.generate(c::reply).limit(6).toList().getLast())
+                    .startsWith("-ERR the command has run");
+            assertThat(c.call("LLEN", "list")).isEqualTo(":1");
+            assertThat(c.call("MGET", "n", "huge")).isEqualTo("[$2 $-1]");
+        }
+    }
+
+    @Test
+    void givenValuesLongerThanAllBuffers_whenTheNodeSaves_thenTheFileHasThem() throws Exception {
+        try (var node = start();
+                var c = new RawConnection(node.port())) {
+            c.call("SETRANGE", "huge", "80000000", "end");
+            for (int i = 0; i < 8; i++) {
+                c.call("SETRANGE", "large" + i, "6000000", "end");
+            }
+
+            assertThat(c.call("SAVE")).as(node.log()).isEqualTo("+OK");
+
+            node.kill();
+            node.start();
+            TestNodes.await("it has loaded", 60, () -> node.answers() || node.hasEnded());
+            assertThat(node.hasEnded()).as(node.log()).isFalse();
+            assertThat(node.ask("DBSIZE")).isEqualTo(":9");
+            assertThat(node.ask("GETRANGE", "huge", "80000000", "-1")).isEqualTo("$end");
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.generic;
 
+import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
@@ -8,6 +9,7 @@ import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.persistence.rdb.LongString;
 import dev.dunlin.node.persistence.rdb.RdbValue;
 import dev.dunlin.node.persistence.rdb.VectorElements;
 import dev.dunlin.node.resp.RespError;
@@ -61,6 +63,7 @@ final class RestoredValue {
     private boolean store(RdbValue value) throws IOException {
         return switch (value) {
             case RdbValue.StringBytes(byte[] bytes) -> block(ValueKind.STRING, bytes);
+            case LongString _ -> throw Invariant.broken("only files are read in pieces");
             case RdbValue.Sketch(byte[] bytes) -> block(ValueKind.SKETCH, bytes);
             case RdbValue.HashPairs pairs ->
                     ctx.values()

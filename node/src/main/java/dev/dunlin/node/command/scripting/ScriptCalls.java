@@ -75,9 +75,15 @@ final class ScriptCalls {
         state = null;
         reply.finish(ByteBuf::release);
         if (memory.capacity() > MEMORY_BYTES) {
-            memory.release();
-            memory = PooledByteBufAllocator.DEFAULT.directBuffer(MEMORY_BYTES);
+            replaceMemory(MEMORY_BYTES).release();
         }
+    }
+
+    /// {@return the memory that was used so far} If there is no new memory, the old one stays in use.
+    private ByteBuf replaceMemory(int bytes) {
+        ByteBuf old = memory;
+        memory = PooledByteBufAllocator.DEFAULT.directBuffer(bytes);
+        return old;
     }
 
     Client client() {
@@ -140,9 +146,8 @@ final class ScriptCalls {
         long mark = reply.mark();
         runner.callInside(client, command, args, reply);
         if (runner.needsArguments() && !argumentsKept) {
+            runner.keepArguments(replaceMemory(MEMORY_BYTES));
             argumentsKept = true;
-            runner.keepArguments(memory);
-            memory = PooledByteBufAllocator.DEFAULT.directBuffer(MEMORY_BYTES);
             addresses = new long[ARGUMENTS];
             lengths = new int[ARGUMENTS];
         }
@@ -176,8 +181,7 @@ final class ScriptCalls {
             if (bytes > Integer.MAX_VALUE) {
                 return WRONG_ARGUMENTS;
             }
-            memory.release();
-            memory = PooledByteBufAllocator.DEFAULT.directBuffer((int) bytes);
+            replaceMemory((int) bytes).release();
         }
         long at = memory.memoryAddress();
         for (int i = 0; i < words.length; i++) {

@@ -116,7 +116,7 @@ final class AofWriter implements AutoCloseable {
     private long loggedNs;
     private final SyncSchedule schedule = new SyncSchedule();
 
-    /// Starts the thread.
+    /// Starts the thread. An exception that ends it counts as one of the caller's thread, and so ends the node.
     ///
     /// @param onProgress called from the thread when [#progress] has changed; then not again until [#takeProgress] was called
     AofWriter(
@@ -130,7 +130,11 @@ final class AofWriter implements AutoCloseable {
         this.policy = policy;
         this.onProgress = onProgress;
         progress = observe(false);
-        Thread.ofPlatform().name(name).daemon().start(this::run);
+        Thread.ofPlatform()
+                .name(name)
+                .daemon()
+                .uncaughtExceptionHandler(Thread.currentThread().getUncaughtExceptionHandler())
+                .start(this::run);
     }
 
     /// Adds commands to the file.

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.node.keyspace.MovingSlots;
 import dev.dunlin.node.persistence.rdb.DumpPayload;
+import dev.dunlin.node.persistence.rdb.LongString;
 import dev.dunlin.node.persistence.rdb.RdbLimits;
 import dev.dunlin.node.persistence.rdb.RdbReader;
 import dev.dunlin.node.persistence.rdb.RdbRecord;
@@ -90,6 +91,11 @@ public final class BaseText {
         byte[] key = entry.key();
         switch (entry.value()) {
             case RdbValue.StringBytes(byte[] value) -> command("SET", key, value);
+            case LongString string -> {
+                while (string.hasNext()) {
+                    command(string.position() == 0 ? "SET" : "APPEND", key, string.next());
+                }
+            }
             case RdbValue.Sketch sketch -> command("RESTORE", key, 0, DumpPayload.of(sketch));
             case VectorElements elements -> command("RESTORE", key, 0, elements.payload(rdb));
             case RdbValue.Collection collection -> collection(key, collection);

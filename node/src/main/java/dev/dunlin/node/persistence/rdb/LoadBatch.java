@@ -10,4 +10,9 @@ import java.util.List;
 /// @param emptyKeysSkipped in the last batch: how many keys of the file were skipped, because their collection has no elements
 /// @param last whether the file has ended, and its checksum is correct
 public record LoadBatch(
-        List<LoadStep> steps, long bytes, long fileOffset, long emptyKeysSkipped, boolean last) {}
+        List<LoadStep> steps, long bytes, long fileOffset, long emptyKeysSkipped, boolean last) {
+    /// {@return whether it holds an element so long that the next batch should not be read before this one is done}
+    public boolean isOversized() {
+        return bytes > 4 << 20;
+    }
+}

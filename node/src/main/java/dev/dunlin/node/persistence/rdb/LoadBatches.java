@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Splits a file into batches of limited size, which the reading thread passes to the node's loop.
 ///
 /// A batch ends as soon as it has `bytesMax` bytes or `stepsMax` steps, if necessary in the middle of a collection; only a
-/// single string can make it larger. The file does not count as loaded before the last batch: until then its end may be missing,
+/// single element can make it larger. The file does not count as loaded before the last batch: until then its end may be missing,
 /// or its checksum may be wrong.
 ///
 /// Thread: the one that reads the file, which blocks when the source does.
@@ -47,6 +47,9 @@ public final class LoadBatches {
     /// The stream that did not fit into the previous batch.
     private RdbValue.@Nullable StreamParts stream;
 
+    /// The string that did not fit into the previous batch.
+    private @Nullable LongString string;
+
     private LoadStep.@Nullable Key collectionKey;
     private boolean collectionBegun;
 
@@ -73,6 +76,8 @@ public final class LoadBatches {
                 takeElements(collectionKey, collection);
             } else if (stream != null && collectionKey != null) {
                 takePart(collectionKey, stream);
+            } else if (string != null && collectionKey != null) {
+                takePiece(collectionKey, string);
             } else {
                 take(reader.next());
             }
@@ -158,6 +163,10 @@ public final class LoadBatches {
                     add(
                             new LoadStep.PutString(key, value),
                             (long) key.name().length + value.length);
+            case LongString pieces -> {
+                string = pieces;
+                collectionKey = key;
+            }
             case RdbValue.Sketch(byte[] value) ->
                     add(
                             new LoadStep.PutPacked(key, RdbType.MODULE, value),
@@ -188,12 +197,22 @@ public final class LoadBatches {
     public static boolean canBeKept(RdbValue value) {
         return switch (value) {
             case RdbValue.StringBytes _,
+                    LongString _,
                     RdbValue.Sketch _,
                     RdbValue.Collection _,
                     RdbValue.StreamParts _ ->
                     true;
             case RdbValue.Opaque _ -> false;
         };
+    }
+
+    private void takePiece(LoadStep.Key key, LongString from) throws IOException {
+        var step = new LoadStep.PutPiece(key, from.bytes(), from.position(), from.next());
+        add(step, step.piece().length);
+        if (!from.hasNext()) {
+            string = null;
+            collectionKey = null;
+        }
     }
 
     private void takePart(LoadStep.Key key, RdbValue.StreamParts from) throws IOException {

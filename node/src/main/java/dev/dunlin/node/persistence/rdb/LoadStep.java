@@ -21,6 +21,7 @@ public sealed interface LoadStep {
     default @Nullable Key keyOrNull() {
         return switch (this) {
             case PutString(Key key, byte[] _) -> key;
+            case PutPiece piece -> piece.key();
             case PutPacked(Key key, RdbType _, byte[] _) -> key;
             case PutElements(Key key, RdbType _, List<byte[]> _, boolean _) -> key;
             case PutStream(Key key, StreamPart _, boolean _) -> key;
@@ -34,6 +35,7 @@ public sealed interface LoadStep {
         return switch (this) {
             case PutElements(Key _, RdbType _, List<byte[]> _, boolean first) -> first;
             case PutStream(Key _, StreamPart _, boolean first) -> first;
+            case PutPiece piece -> piece.position() == 0;
             case PutString _, PutPacked _, Unsupported _ -> true;
             case Fact _, Function _, ModuleDataSkipped _, SizeHint _, PutStrings _ -> false;
         };
@@ -58,6 +60,11 @@ public sealed interface LoadStep {
     /// A key with a string.
     @SuppressWarnings("ArrayRecordComponent") // See the interface.
     record PutString(Key key, byte[] value) implements LoadStep {}
+
+    /// A piece of a long string; the pieces come in consecutive steps.
+    ///
+    /// @param bytes length of the whole string
+    record PutPiece(Key key, int bytes, int position, byte[] piece) implements LoadStep {}
 
     /// A key with a small collection, all in one blob, which passed every check and has no duplicates.
     ///

@@ -29,6 +29,9 @@ final class RdbDecoder {
     /// More than any writer needs for a double.
     private static final int SCORE_CHARS_MAX = 128;
 
+    /// The part of the heap that can hold a large array is no larger.
+    private static final long ARRAY_BYTES_MAX = Runtime.getRuntime().maxMemory() / 3 * 2;
+
     private final RdbInput input;
     private final RdbLimits limits;
     private final byte[] digits = new byte[IntegerText.TEXT_BYTES_MAX];
@@ -90,18 +93,46 @@ final class RdbDecoder {
         return (int) number;
     }
 
-    byte[] readString() throws IOException {
+    /// {@return the value of a key that is a string}
+    RdbValue readStringValue() throws IOException {
         int lead = input.readByte();
+        if (lead == LENGTH_32) {
+            int bytes = checkedBytes(readNumber(lead));
+            return bytes < LongString.BYTES_MIN
+                    ? new RdbValue.StringBytes(input.readBytes(bytes))
+                    : LongString.plain(input, bytes);
+        }
+        if (lead == STRING_LZF) {
+            int packedBytes = checkedBytes(readNumber());
+            int bytes = readPlainBytes(packedBytes);
+            return bytes < LongString.BYTES_MIN
+                    ? new RdbValue.StringBytes(readCompressed(packedBytes, bytes))
+                    : LongString.compressed(input, packedBytes, bytes);
+        }
+        return new RdbValue.StringBytes(readString(lead));
+    }
+
+    byte[] readString() throws IOException {
+        return readString(input.readByte());
+    }
+
+    private byte[] readString(int lead) throws IOException {
         return switch (lead) {
             case STRING_INT8 -> decimal((byte) input.readByte());
             case STRING_INT16 -> decimal(input.readShort());
             case STRING_INT32 -> decimal(input.readInt());
-            case STRING_LZF -> readCompressed();
+            case STRING_LZF -> {
+                int packedBytes = checkedBytes(readNumber());
+                yield readCompressed(packedBytes, readPlainBytes(packedBytes));
+            }
             default -> {
                 if (lead > STRING_LZF) {
                     throw corrupt("string expected, found byte " + lead);
                 }
-                yield input.readBytes(checkedBytes(readNumber(lead)));
+                int bytes = checkedBytes(readNumber(lead));
+                input.expect(bytes);
+                requireHeap(bytes);
+                yield input.readBytes(bytes);
             }
         };
     }
@@ -111,12 +142,25 @@ final class RdbDecoder {
         return new String(readString(), ISO_8859_1);
     }
 
-    private byte[] readCompressed() throws IOException {
-        int packedBytes = checkedBytes(readNumber());
+    private int readPlainBytes(int packedBytes) throws IOException {
         int bytes = checkedBytes(readNumber());
         if (bytes > (long) packedBytes * Lzf.EXPANSION_MAX) {
             throw corrupt(bytes + " bytes cannot come out of " + packedBytes + " compressed ones");
         }
+        return bytes;
+    }
+
+    private void requireHeap(int bytes) throws RdbFormatException {
+        if (bytes > ARRAY_BYTES_MAX) {
+            throw corrupt(
+                    "an element of "
+                            + bytes
+                            + " bytes needs a Java heap of three times that; raise DUNLIN_HEAP");
+        }
+    }
+
+    private byte[] readCompressed(int packedBytes, int bytes) throws IOException {
+        requireHeap(bytes);
         byte[] packed = input.readBytes(packedBytes);
         byte[] plain = new byte[bytes];
         Lzf.Outcome outcome = Lzf.decompress(packed, 0, packedBytes, plain, 0, bytes);

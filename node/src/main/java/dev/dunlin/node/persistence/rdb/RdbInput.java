@@ -117,11 +117,16 @@ final class RdbInput {
         return value;
     }
 
-    /// Reads `count` bytes; the caller has checked that its limits allow that many.
-    byte[] readBytes(int count) throws IOException {
+    /// Refuses a length that the input cannot hold.
+    void expect(int count) throws RdbFormatException {
         if (count > remainingMax()) {
             throw corrupt(count + " bytes announced, " + remainingMax() + " left");
         }
+    }
+
+    /// Reads `count` bytes; the caller has checked that its limits allow that many.
+    byte[] readBytes(int count) throws IOException {
+        expect(count);
         if (count == 0) {
             return NO_BYTES;
         }
@@ -150,11 +155,11 @@ final class RdbInput {
         }
     }
 
-    /// Reads between 1 and `count` bytes. Large reads bypass the buffer.
+    /// Reads between 1 and `count` bytes. Large reads bypass the buffer, but are no longer: the JDK takes direct memory for each.
     private int take(byte[] target, int index, int count) throws IOException {
         if (position == limit && source != null && count >= BUFFER_BYTES) {
             sum();
-            int read = source.read(target, index, count);
+            int read = source.read(target, index, BUFFER_BYTES);
             if (read <= 0) {
                 throw corrupt("unexpected end of input");
             }

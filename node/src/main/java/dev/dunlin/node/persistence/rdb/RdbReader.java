@@ -217,7 +217,8 @@ public final class RdbReader {
                     currentType = type;
                     byte[] key = decoder.readString();
                     currentKey = key;
-                    RdbValue value = values.parse(type);
+                    RdbValue value =
+                            type == RdbType.STRING ? decoder.readStringValue() : values.parse(type);
                     if (ValueParser.isEmpty(value)) {
                         emptyKeysSkipped++;
                         return null;

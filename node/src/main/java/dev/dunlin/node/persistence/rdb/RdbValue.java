@@ -19,7 +19,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Duplicate elements are not detected here, because the code that stores them finds duplicates at no extra cost. The exceptions
 /// are a packed hash and an intset ([Collection#blob]), which may be stored as a whole.
-public sealed interface RdbValue {
+public sealed interface RdbValue
+        permits LongString,
+                RdbValue.Collection,
+                RdbValue.StringBytes,
+                RdbValue.StreamParts,
+                RdbValue.Sketch,
+                RdbValue.Opaque {
     /// {@return what the value is, and how it is laid out in the file}
     RdbType type();
 

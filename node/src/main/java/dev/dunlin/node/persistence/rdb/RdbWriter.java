@@ -4,6 +4,7 @@ package dev.dunlin.node.persistence.rdb;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.node.offheap.MappedBuffer;
 import dev.dunlin.node.persistence.codec.Crc64;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -65,6 +66,16 @@ public final class RdbWriter implements AutoCloseable {
 
     /// {@return the buffer that is being filled; another one after each [#take]}
     public ByteBuf out() {
+        return out;
+    }
+
+    /// Same as [#out], but the buffer takes a value of any length without growing; see [MappedBuffer].
+    public ByteBuf outForLongValue() {
+        if (!(out instanceof MappedBuffer)) {
+            ByteBuf longer = MappedBuffer.longest().writeBytes(out);
+            out.release();
+            out = longer;
+        }
         return out;
     }
 

@@ -85,6 +85,7 @@ final class ValueParser {
             case RdbValue.SetMembers set -> set.count() == 0;
             case RdbValue.ScoredMembers sortedSet -> sortedSet.count() == 0;
             case RdbValue.StringBytes _,
+                    LongString _,
                     RdbValue.Sketch _,
                     VectorElements _,
                     RdbValue.StreamParts _,

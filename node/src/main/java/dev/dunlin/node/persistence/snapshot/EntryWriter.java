@@ -35,6 +35,9 @@ public final class EntryWriter {
 
     private static final int CONTAINER_PACKED = 2;
 
+    /// Longer values do not go into the buffers that clients need too.
+    private static final int SHORT_BYTES_MAX = 256 << 10;
+
     private final Keyspace keyspace;
     private final StreamWriter streams;
     private final DataFormat format;
@@ -73,6 +76,21 @@ public final class EntryWriter {
     /// {@return whether there is more to write after the nodes of an entry whose value is a chain}
     static boolean hasTail(long entry) {
         return Entry.kind(entry) == ValueKind.STREAM;
+    }
+
+    /// {@return whether an entry that is written in one go is long} Of the chains, only one with a single node can be.
+    boolean isLongEntry(int ref) {
+        long entry = keyspace.allocator().address(ref);
+        int node = isChain(entry) ? NodeChain.first(Entry.value(entry)) : Allocator.NULL;
+        return isLongElement(ref) || (node != Allocator.NULL && isLongNode(node));
+    }
+
+    boolean isLongElement(int ref) {
+        return Entry.bytes(keyspace.allocator().address(ref)) > SHORT_BYTES_MAX;
+    }
+
+    boolean isLongNode(int node) {
+        return keyspace.chains().bytes(node) > SHORT_BYTES_MAX;
     }
 
     /// Writes key, expiry and value of an entry.

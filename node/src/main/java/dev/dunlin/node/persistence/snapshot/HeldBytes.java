@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.snapshot;
 
+import dev.dunlin.node.offheap.MappedBuffer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.util.ArrayDeque;
@@ -27,6 +28,12 @@ final class HeldBytes {
             chunks.add(last);
         }
         return last;
+    }
+
+    /// {@return a new chunk that takes a value of any length without growing; see [MappedBuffer]}
+    ByteBuf outForLongValue() {
+        chunks.add(MappedBuffer.longest());
+        return chunks.getLast();
     }
 
     boolean isEmpty() {

@@ -170,6 +170,7 @@ public final class KeyspaceLoader {
                     putIntset(key, blob);
             case LoadStep.PutPacked(LoadStep.Key key, RdbType type, byte[] blob) ->
                     put(key, packedKind(type), blob);
+            case LoadStep.PutPiece piece -> put(piece);
             case LoadStep.PutElements elements -> put(elements);
             case LoadStep.PutStream(LoadStep.Key key, StreamPart part, boolean first) ->
                     put(
@@ -217,6 +218,27 @@ public final class KeyspaceLoader {
                                     slot, address, bytes, hash, kind, value.length, expiry(key));
                     long entry = keyspace.allocator().address(ref);
                     Memory.copyIn(value, 0, Entry.value(entry), value.length);
+                });
+    }
+
+    private void put(LoadStep.PutPiece step) {
+        withKey(
+                step.key(),
+                step.isFirst(),
+                (database, slot, address, bytes, hash) -> {
+                    int ref =
+                            step.isFirst()
+                                    ? database.insert(
+                                            slot,
+                                            address,
+                                            bytes,
+                                            hash,
+                                            ValueKind.STRING,
+                                            step.bytes(),
+                                            expiry(step.key()))
+                                    : database.find(slot, address, bytes, hash);
+                    long value = Entry.value(keyspace.allocator().address(ref));
+                    Memory.copyIn(step.piece(), 0, value + step.position(), step.piece().length);
                 });
     }
 

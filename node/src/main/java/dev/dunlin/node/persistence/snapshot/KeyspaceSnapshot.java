@@ -157,17 +157,19 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         }
         try {
             advance(Math.min(maxBytes, SnapshotFile.SLICE_BYTES));
+            if (!writing) {
+                return null;
+            }
+            if (finished) {
+                file.end();
+            }
+            ByteBuf slice = file.take();
+            ended = finished;
+            return slice;
         } catch (OutOfMemoryError e) {
             failForMemory(e);
-        }
-        if (!writing) {
             return null;
         }
-        if (finished) {
-            file.end();
-            ended = true;
-        }
-        return file.take();
     }
 
     @Override

@@ -82,7 +82,7 @@ final class SnapshotFile implements AutoCloseable {
 
     void entry(int atCut, int ref) {
         select(atCut);
-        entries.write(values, writer.out(), ref);
+        entries.write(values, out(entries.isLongEntry(ref)), ref);
     }
 
     /// Writes the head of a large value.
@@ -95,7 +95,12 @@ final class SnapshotFile implements AutoCloseable {
     }
 
     void element(LargeTable value, int element) {
-        entries.element(values, writer.out(), value.kind, value.elementForm, element);
+        entries.element(
+                values,
+                out(entries.isLongElement(element)),
+                value.kind,
+                value.elementForm,
+                element);
         value.written++;
     }
 
@@ -105,8 +110,12 @@ final class SnapshotFile implements AutoCloseable {
     }
 
     void node(LargeValue value, int node) {
-        entries.node(values, writer.out(), value.kind, node);
+        entries.node(values, out(entries.isLongNode(node)), value.kind, node);
         value.written++;
+    }
+
+    private ByteBuf out(boolean isLong) {
+        return isLong ? writer.outForLongValue() : writer.out();
     }
 
     private void select(int atCut) {
@@ -124,7 +133,7 @@ final class SnapshotFile implements AutoCloseable {
     // Data that has to wait
 
     void holdEntry(int atCut, int ref) {
-        ByteBuf out = held.out();
+        ByteBuf out = entries.isLongEntry(ref) ? held.outForLongValue() : held.out();
         int before = out.readableBytes();
         if (before == 0 || heldDatabase != atCut) {
             RdbWriter.selectDb(values, out, atCut);
@@ -146,7 +155,8 @@ final class SnapshotFile implements AutoCloseable {
     }
 
     void holdElement(LargeTable value, int element) {
-        ByteBuf out = value.early.out();
+        ByteBuf out =
+                entries.isLongElement(element) ? value.early.outForLongValue() : value.early.out();
         int before = out.readableBytes();
         entries.element(values, out, value.kind, value.elementForm, element);
         value.written++;

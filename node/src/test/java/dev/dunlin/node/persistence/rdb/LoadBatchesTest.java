@@ -44,6 +44,7 @@ class LoadBatchesTest {
                     collection = null;
                 }
                 switch (step) {
+                    case LoadStep.PutPiece _ -> throw new AssertionError("no string here is long");
                     case LoadStep.PutStrings(StringRun run) -> entries.addAll(strings(run));
                     case LoadStep.PutString(var key, byte[] value) ->
                             entries.add(head(key) + "string " + hex(value));

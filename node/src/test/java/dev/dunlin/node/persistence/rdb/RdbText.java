@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -73,6 +74,13 @@ final class RdbText {
         switch (value) {
             case RdbValue.StringBytes string -> {
                 return "string " + hex(string.bytes());
+            }
+            case LongString string -> {
+                var whole = new ByteArrayOutputStream();
+                while (string.hasNext()) {
+                    whole.writeBytes(string.next());
+                }
+                return "string " + hex(whole.toByteArray());
             }
             case RdbValue.HashPairs hash -> {
                 long count = hash.count();

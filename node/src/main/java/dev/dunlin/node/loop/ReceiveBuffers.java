@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.loop;
+
+import dev.dunlin.node.offheap.MappedBuffer;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.util.UncheckedBooleanSupplier;
+
+/// Buffers for what a socket has received, also when direct memory has run out. With io_uring, an allocation that fails here would end the
+/// node.
+public final class ReceiveBuffers extends AdaptiveRecvByteBufAllocator {
+    /// For buffers that grow and shrink with the traffic.
+    public ReceiveBuffers() {}
+
+    /// For buffers of one size.
+    public ReceiveBuffers(int bytes) {
+        super(bytes, bytes, bytes);
+    }
+
+    @Override
+    public ExtendedHandle newHandle() {
+        return new WithFallback((ExtendedHandle) super.newHandle());
+    }
+
+    private static final class WithFallback extends DelegatingHandle implements ExtendedHandle {
+        private final ExtendedHandle usual;
+
+        WithFallback(ExtendedHandle usual) {
+            super(usual);
+            this.usual = usual;
+        }
+
+        @Override
+        public boolean continueReading(UncheckedBooleanSupplier maybeMore) {
+            return usual.continueReading(maybeMore);
+        }
+
+        @Override
+        public ByteBuf allocate(ByteBufAllocator allocator) {
+            try {
+                return usual.allocate(allocator);
+            } catch (OutOfMemoryError full) {
+                return MappedBuffer.allocate(guess());
+            }
+        }
+    }
+}
