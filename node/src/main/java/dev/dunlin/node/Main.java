@@ -5,25 +5,30 @@ import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.ConfigException;
-import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.ProcessDirectives;
+import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.config.Version;
-import dev.dunlin.node.server.Node;
+import dev.dunlin.node.process.Daemon;
+import dev.dunlin.node.process.ProcessLog;
 import dev.dunlin.node.tools.CheckAof;
 import dev.dunlin.node.tools.CheckRdb;
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
 import java.security.Security;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Starts one or more data nodes: `dunlin-node [redis.conf] [--directive value ...]`, with the same arguments as redis-server.
 public final class Main {
+    private static final int INPUT_BYTES_MAX = 16 << 20;
+
     private Main() {}
 
     public static void main(String[] args) throws InterruptedException {
@@ -56,64 +61,76 @@ public final class Main {
         if (words.size() == 1 && words.contains("--warm-up")) {
             return warmUp();
         }
-        var ended = new CountDownLatch(1);
-        var status = new AtomicInteger();
-        List<Node> nodes = new ArrayList<>();
         try {
-            for (Settings settings : CommandLine.parse(words, System.in).each()) {
-                int port = settings.get(Directives.PORT);
-                nodes.add(start(settings, port, ended, status));
+            byte[] input =
+                    readsInput(words) ? System.in.readNBytes(INPUT_BYTES_MAX + 1) : new byte[0];
+            if (input.length > INPUT_BYTES_MAX) {
+                throw new ConfigException(
+                        "Fatal error, the configuration on stdin is larger than 16 MB");
             }
+            CommandLine line = CommandLine.parse(words, new ByteArrayInputStream(input));
+            Settings settings = line.settings();
+            if (Daemon.isWanted(settings)) {
+                if (settings.get(ProcessDirectives.LOG_FILE).isEmpty()
+                        && !settings.get(ProcessDirectives.SYSLOG_ENABLED)) {
+                    System.err.println(
+                            "The log of the daemon is discarded; set logfile to keep it.");
+                }
+                return Daemon.start(Main.class, words, input);
+            }
+            openLog(settings);
+            warnOfSecrets(words, settings);
+            return new NodeProcess(line).run();
         } catch (ConfigException e) {
             System.err.println(e.getMessage());
-            nodes.forEach(Node::close);
-            return 1;
-        } catch (IOException | NodesConfException | OutOfMemoryError e) {
+        } catch (IOException | InvalidPathException | NodesConfException | OutOfMemoryError e) {
             System.err.println("dunlin-node cannot start: " + e.getMessage());
-            nodes.forEach(Node::close);
-            return 1;
+            if (ProcessLog.installed().filter(ProcessLog::isConsole).isEmpty()) {
+                log().error("not started reason=\"{}\"", e.getMessage());
+            }
+        } catch (RuntimeException | LinkageError e) {
+            // The threads of a half-started node would keep the process alive.
+            log().error("the process ends because of an unexpected error", e);
         }
-        CompletableFuture.allOf(nodes.stream().map(Node::ready).toArray(CompletableFuture[]::new))
-                .thenRunAsync(CompilerThreads::giveWay);
-        var closed = new CountDownLatch(1);
-        Runtime.getRuntime()
-                .addShutdownHook(
-                        new Thread(
-                                () -> {
-                                    ended.countDown();
-                                    awaitQuietly(closed);
-                                },
-                                "stop"));
-        closeEachWhenShutDown(nodes, ended);
-        ended.await();
-        // A node that had to stop by itself cannot hand anything over in order.
-        if (status.get() == 0) {
-            drain(nodes);
-        }
-        nodes.forEach(Node::close);
-        closed.countDown();
-        return status.get();
+        return 1;
     }
 
-    /// Drains all nodes at the same time, because each may have a data set to save.
-    private static void drain(List<Node> nodes) {
-        nodes.forEach(node -> node.signal(Directives.SHUTDOWN_ON_SIGTERM));
-        nodes.forEach(Node::awaitDrained);
+    /// Not a field, so that the tools and `--version` do not wait for Logback to start.
+    private static Logger log() {
+        return LoggerFactory.getLogger(Main.class);
     }
 
-    /// SHUTDOWN ends one node; the process ends with the last one.
-    private static void closeEachWhenShutDown(List<Node> nodes, CountDownLatch ended) {
-        var left = new AtomicInteger(nodes.size());
-        for (Node node : nodes) {
-            node.shutDown()
-                    .thenAcceptAsync(
-                            done -> {
-                                node.close();
-                                if (left.decrementAndGet() == 0) {
-                                    ended.countDown();
-                                }
-                            },
-                            task -> Thread.ofPlatform().name("shutdown").start(task));
+    private static boolean readsInput(List<String> words) {
+        return !words.isEmpty() && (words.getFirst().equals("-") || words.getLast().equals("-"));
+    }
+
+    private static void openLog(Settings settings) throws IOException {
+        Optional<ProcessLog> log = ProcessLog.installed();
+        if (log.isPresent()) {
+            log.get().open(settings);
+        } else {
+            log().warn(
+                            "directives about the log have no effect, because Logback has a configuration file");
+        }
+        Thread.setDefaultUncaughtExceptionHandler(
+                (_, cause) -> log().error("thread has failed", cause));
+    }
+
+    /// Redis hides its arguments by changing its title, which a JVM cannot do.
+    private static void warnOfSecrets(List<String> words, Settings settings) {
+        for (String word : words) {
+            Setting<?> setting =
+                    word.startsWith("--")
+                            ? settings.find(word.substring(2).split(" ", 2)[0])
+                            : null;
+            if (setting != null
+                    && setting.type().isSecret()
+                    && !setting.name().equals("masteruser")
+                    && !settings.text(setting).isEmpty()) {
+                log().warn(
+                                "every user of this machine can read the argument --{}; put it in a file instead",
+                                setting);
+            }
         }
     }
 
@@ -124,27 +141,6 @@ public final class Main {
         } catch (ConfigException | IOException | NodesConfException e) {
             System.err.println("dunlin-node cannot warm up: " + e.getMessage());
             return 1;
-        }
-    }
-
-    private static Node start(
-            Settings settings, int port, CountDownLatch ended, AtomicInteger status)
-            throws IOException, NodesConfException {
-        return Node.start(
-                settings,
-                () -> {
-                    System.err.println(
-                            "the node on port " + port + " had to stop, so the process ends");
-                    status.set(1);
-                    ended.countDown();
-                });
-    }
-
-    private static void awaitQuietly(CountDownLatch latch) {
-        try {
-            latch.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

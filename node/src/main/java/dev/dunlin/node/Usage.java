@@ -19,7 +19,7 @@ final class Usage {
               --nodes N                  Host N nodes in this process, on consecutive ports from --port on, each on a
                                          thread of its own and with its files in <dir>/node-<port>. One per core is right.
               --io-transport NAME        io_uring, epoll, nio, or auto (default): the best that works here.
-              --http-port N              Say over HTTP whether the node is alive (GET /live) and ready (GET /ready): 200 or 503.
+              --http-port N              Serve /metrics for Prometheus, and /live and /ready for health checks, over HTTP.
 
             Often needed:
               --port 6379                The port for clients. The cluster bus takes this + 10000.
@@ -33,6 +33,15 @@ final class Usage {
               --replicaof HOST PORT      Follow a primary (without a cluster).
               --auto-failover-on-shutdown yes
                                          A primary of a cluster that is told to end hands its slots to a replica first.
+
+            As a service (docs/service.md):
+              --logfile PATH             Log to this file instead of the standard output; logrotate needs no signal.
+              --loglevel LEVEL           debug, verbose, notice (default), warning or nothing.
+              --log-format FORMAT        text (default), logfmt or json.
+              --supervised systemd       Tell systemd when the data is loaded, for a unit with Type=notify.
+              --daemonize yes            Go to the background; --pidfile PATH keeps the id of the process.
+
+            SIGTERM and SIGINT end the process as SHUTDOWN does, with status 0. The status is 1 if it cannot start or has to stop.
 
             Examples:
               ./dunlin-node                                       one node on port 6379

@@ -118,6 +118,22 @@ class ArchitectureTest {
                     .resideInAPackage(SERVER)
                     .because("what puts the parts together must not be one of them");
 
+    @ArchTest
+    static final ArchRule ONLY_THE_PROGRAM_CHANGES_THE_PROCESS =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackages(ROOT, ROOT + ".process")
+                    .should()
+                    .accessTargetWhere(
+                            describe(
+                                    "it changes the process",
+                                    access ->
+                                            access.getTargetOwner()
+                                                            .getPackageName()
+                                                            .equals(ROOT + ".process")
+                                                    && !access.getName().equals("isSystemd")))
+                    .because("a node may run inside a test, beside many others");
+
     /// Everything that answers with the machine's date and time, which somebody may set at any moment.
     private static final Set<String> WALL_CLOCKS =
             Set.of(

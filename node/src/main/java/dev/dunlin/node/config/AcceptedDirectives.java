@@ -14,33 +14,43 @@ import java.util.stream.Stream;
 /// Directives of Redis 8.2 and Valkey 9.1 that a node checks, keeps, shows and writes back, but that change nothing in it. Each topic is the reason for those
 /// below it.
 ///
-/// They are accepted so that a redis.conf and the tools that set them work unchanged. A directive that a node begins to obey moves to
+/// They are accepted so that a redis.conf and the tools that set them work unchanged; [IgnoredDirectives] names those that are set. One that
+/// would leave a door open takes only its default ([SpecialTypes#only]). A directive that a node begins to obey moves to
 /// [Directives].
 final class AcceptedDirectives {
     private static final int MAX = Integer.MAX_VALUE;
     private static final long LONG_MAX = Long.MAX_VALUE;
 
+    /// Made once: a directive is known by its identity, so copies of [Settings] must have the same ones.
+    private static final List<Topic> REASONS = declare();
+
     private AcceptedDirectives() {}
 
-    // spotless:off
     /// {@return the directives that are only accepted, by the reason why they change nothing}
     static List<Topic> reasons() {
+        return REASONS;
+    }
+
+    // spotless:off
+    private static List<Topic> declare() {
         var forks = new Topic("a node forks no child, and its tables grow by one bucket at a time");
         forks.mutable("activerehashing", yesNo(), true);
         forks.mutable("jemalloc-bg-thread", yesNo(), true);
         forks.fixed("disable-thp", yesNo(), true);
-        forks.mutable("oom-score-adj", oneOf("no", "yes", "relative", "absolute"), "no");
-        forks.mutable("oom-score-adj-values", SpecialTypes.oomScores(), List.of(0, 200, 800));
         forks.fixed("aof_rewrite_cpulist", text(), "", forks.title(), "aof-rewrite-cpulist");
         forks.fixed("bgsave_cpulist", text(), "", forks.title(), "bgsave-cpulist");
-        forks.fixed("bio_cpulist", text(), "", forks.title(), "bio-cpulist");
-        forks.fixed("server_cpulist", text(), "", forks.title(), "server-cpulist");
+
+        var pinning = new Topic("threads are not pinned to cores one by one; pin the process with `taskset`");
+        pinning.fixed("bio_cpulist", text(), "", pinning.title(), "bio-cpulist");
+        pinning.fixed("server_cpulist", text(), "", pinning.title(), "server-cpulist");
+
+        var ticks = new Topic("periodic work runs ten times a second, and goes on between commands while there is more of it");
+        ticks.mutable("hz", SpecialTypes.hertz(), 10);
+        ticks.mutable("dynamic-hz", yesNo(), true);
 
         var cores = new Topic("a node is one thread; a machine with many cores runs many nodes (`--nodes`)");
         cores.fixed("io-threads", integer(1, 128), 1);
         cores.fixed("io-threads-do-reads", yesNo(), false);
-        cores.mutable("hz", SpecialTypes.hertz(), 10);
-        cores.mutable("dynamic-hz", yesNo(), true);
         cores.mutable("prefetch-batch-max-size", integer(0, 128), 16);
         cores.mutable("max-new-connections-per-cycle", integer(0, 1000), 10);
         cores.mutable("max-new-tls-connections-per-cycle", integer(0, 1000), 1);
@@ -58,8 +68,7 @@ final class AcceptedDirectives {
         var secrets = new Topic("the log has keys and values only where a script or DEBUG writes them");
         secrets.mutable("hide-user-data-from-log", yesNo(), true);
 
-        var order = new Topic("`SORT ... ALPHA` compares bytes, as in the locale `C`, and each node has a seed of its own for the order of SCAN");
-        order.mutable("locale-collate", text(), "");
+        var order = new Topic("each node has a seed of its own for the order of SCAN");
         order.fixed("hash-seed", text(), "");
 
         var versions = new Topic("a node reads all that Redis 8.2 and Valkey 9.1 write, and says that it is a Redis");
@@ -93,7 +102,7 @@ final class AcceptedDirectives {
         announced.mutable("cluster-announce-client-ipv6", SpecialTypes.only(text(), "", instead), "");
         announced.mutable("cluster-announce-client-port", SpecialTypes.only(integer(0, 65535), 0, instead), 0);
 
-        List<Topic> others = List.of(forks, cores, freeing, slices, secrets, order, versions, checks, disk, lists, replication, cluster, announced);
+        List<Topic> others = List.of(forks, pinning, ticks, cores, freeing, slices, secrets, order, versions, checks, disk, lists, replication, cluster, announced);
         return Stream.of(others, AccessDirectives.reasons(), NetworkDirectives.reasons(), ProcessDirectives.reasons()).flatMap(List::stream).toList();
     }
     // spotless:on

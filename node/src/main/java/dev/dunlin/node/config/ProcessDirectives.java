@@ -5,42 +5,72 @@ import static dev.dunlin.node.config.SettingTypes.oneOf;
 import static dev.dunlin.node.config.SettingTypes.text;
 import static dev.dunlin.node.config.SettingTypes.yesNo;
 
+import dev.dunlin.node.offheap.Collation;
 import java.util.List;
 
 /// Directives about the process and its log.
 public final class ProcessDirectives {
+    // spotless:off
+    private static final Topic PROCESS = new Topic("The process");
+
+    public static final Setting<Boolean> DAEMONIZE = PROCESS.fixed("daemonize", yesNo(), false,
+            "go to the background, unless systemd supervises the process");
+    public static final Setting<String> SUPERVISED = PROCESS.fixed("supervised", oneOf("upstart", "systemd", "auto", "no"), "no",
+            "tell systemd when the process is ready and when it stops; `auto` does if NOTIFY_SOCKET is set. Upstart is told nothing");
+    public static final Setting<String> PID_FILE = PROCESS.fixed("pidfile", text(), "",
+            "file with the id of the process; empty for none, or in the background for `/var/run/redis.pid`");
+    public static final Setting<List<String>> SHUTDOWN_ON_SIGINT = PROCESS.mutable("shutdown-on-sigint", SpecialTypes.shutdownOptions(), List.of(),
+            "options of SHUTDOWN that SIGINT has");
+    public static final Setting<String> OOM_SCORE_ADJ = PROCESS.mutable("oom-score-adj", oneOf("no", "yes", "relative", "absolute"), "no",
+            "set the score by which Linux chooses a process to kill when memory runs out; `yes` and `relative` add to the inherited one");
+    public static final Setting<List<Integer>> OOM_SCORE_ADJ_VALUES = PROCESS.mutable("oom-score-adj-values", SpecialTypes.oomScores(), List.of(0, 200, 800),
+            "that score for a primary and for a replica; the third is for forked children, which a node does not have");
+    public static final Setting<String> LOCALE_COLLATE = PROCESS.mutable("locale-collate", text("a name from `locale -a`", Collation::require), "",
+            "locale by which `SORT ... ALPHA` orders its reply; empty to compare bytes, whatever the environment says");
+
+    private static final Topic LOG = new Topic("The log");
+
+    public static final Setting<String> LOG_FILE = LOG.fixed("logfile", text(), "",
+            "file of the log; empty for the standard output");
+    public static final Setting<String> LOG_LEVEL = LOG.mutable("loglevel", oneOf("debug", "verbose", "notice", "warning", "nothing"), "notice",
+            "the least important messages that are logged");
+    public static final Setting<String> LOG_FORMAT = LOG.mutable("log-format", oneOf("legacy", "text", "logfmt", "json"), "legacy",
+            "form of a line; `text` is the same as `legacy`. As in Valkey");
+    public static final Setting<String> LOG_TIMESTAMP_FORMAT = LOG.mutable("log-timestamp-format", oneOf("legacy", "iso8601", "milliseconds"), "legacy",
+            "form of its time. As in Valkey");
+    public static final Setting<Boolean> SYSLOG_ENABLED = LOG.fixed("syslog-enabled", yesNo(), false,
+            "send the log to syslog as well");
+    public static final Setting<String> SYSLOG_IDENT = LOG.fixed("syslog-ident", text(), "redis",
+            "name of the program there");
+    public static final Setting<String> SYSLOG_FACILITY = LOG.fixed("syslog-facility", oneOf("user", "local0", "local1", "local2", "local3", "local4", "local5", "local6", "local7"), "local0",
+            "its facility there");
+    public static final Setting<String> SYSLOG_SOCKET = LOG.fixed("syslog-socket", text(), "/dev/log",
+            "datagram socket on which syslog listens. Not in Redis");
+    // spotless:on
+
     private ProcessDirectives() {}
 
     /// {@return those that a node obeys, by topic}
     static List<Topic> topics() {
-        return List.of();
+        return List.of(PROCESS, LOG);
     }
 
     // spotless:off
     /// {@return those that are only accepted, by the reason why they change nothing}
     static List<Topic> reasons() {
-        var process = new Topic("a service manager or container starts and watches the process and keeps its log");
-        process.fixed("daemonize", yesNo(), false);
-        process.fixed("supervised", oneOf("upstart", "systemd", "auto", "no"), "no");
-        process.fixed("pidfile", text(), "");
-        process.fixed("logfile", text(), "");
-        process.mutable("loglevel", oneOf("debug", "verbose", "notice", "warning"), "notice");
-        process.fixed("syslog-enabled", yesNo(), false);
-        process.fixed("syslog-ident", text(), "redis");
-        process.fixed("syslog-facility", oneOf("user", "local0", "local1", "local2", "local3", "local4", "local5", "local6", "local7"), "local0");
-        process.fixed("always-show-logo", yesNo(), false);
-        process.fixed("set-proc-title", yesNo(), true);
-        process.mutable("proc-title-template", text("template", SpecialTypes::titleTemplate), "{title} {listen-addr} {server-mode}");
-        process.mutable("crash-log-enabled", yesNo(), true);
-        process.mutable("crash-memcheck-enabled", yesNo(), true);
-        process.mutable("ignore-warnings", text(), "");
-        process.mutable("log-format", oneOf("legacy", "logfmt", "json"), "legacy");
-        process.mutable("log-timestamp-format", oneOf("legacy", "iso8601", "milliseconds"), "legacy");
+        var greeting = new Topic("a node shows no logo, and does not test the kernel at its start");
+        greeting.fixed("always-show-logo", yesNo(), false);
+        greeting.mutable("ignore-warnings", text(), "");
 
-        var signals = new Topic("SIGINT does what SIGTERM does");
-        signals.mutable("shutdown-on-sigint", SpecialTypes.shutdownOptions(), List.of());
+        var title = new Topic("a JVM cannot change what `ps` shows of it");
+        title.fixed("set-proc-title", yesNo(), true);
+        title.mutable("proc-title-template", text("template", SpecialTypes::titleTemplate), "{title} {listen-addr} {server-mode}");
 
-        return List.of(process, signals);
+        var crash = new Topic("the JVM reports a crash itself, as its option `-XX:ErrorFile` says");
+        crash.mutable("crash-log-enabled", yesNo(), true);
+        crash.mutable("crash-memcheck-enabled", yesNo(), true);
+
+        return List.of(greeting, title, crash);
     }
     // spotless:on
 }

@@ -21,7 +21,7 @@ public record SavePoint(long seconds, long changes) {
     static final class Type implements SettingType<List<SavePoint>> {
         @Override
         public List<SavePoint> parse(List<String> words) {
-            if (words.equals(List.of(""))) {
+            if (meansNone(words)) {
                 return List.of();
             }
             if (words.size() % 2 != 0) {
@@ -38,7 +38,7 @@ public record SavePoint(long seconds, long changes) {
         public List<SavePoint> parseOnto(
                 List<SavePoint> before, List<String> words, boolean again) {
             List<SavePoint> added = parse(words);
-            if (!again || words.equals(List.of(""))) {
+            if (!again || meansNone(words)) {
                 return added;
             }
             List<SavePoint> all = new ArrayList<>(before);
@@ -68,6 +68,11 @@ public record SavePoint(long seconds, long changes) {
                 return List.of(new FileLine(name + " \"\"", true));
             }
             return value.stream().map(point -> new FileLine(name + " " + point, true)).toList();
+        }
+
+        /// The quotes of `--save ""` arrive as they are where no shell removes them, as in the arguments of a container.
+        private static boolean meansNone(List<String> words) {
+            return words.size() == 1 && List.of("", "\"\"", "''").contains(words.getFirst());
         }
 
         private static long number(String word, long min) {

@@ -56,6 +56,7 @@ public interface InfoFacts {
             int archBits,
             String transport,
             long processId,
+            boolean supervised,
             String runId,
             int port,
             long nowMs,

@@ -77,7 +77,7 @@ public final class InfoSections {
                 .field("atomicvar_api", "java")
                 .field("gcc_version", "0.0.0")
                 .field("process_id", server.processId())
-                .field("process_supervised", "no")
+                .field("process_supervised", server.supervised() ? "systemd" : "no")
                 .field("run_id", server.runId())
                 .field("tcp_port", server.port())
                 .field("server_time_usec", server.nowMs() * 1000)

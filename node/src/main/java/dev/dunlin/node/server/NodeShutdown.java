@@ -8,6 +8,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.persistence.AppendOnlyFile;
 import dev.dunlin.node.persistence.DumpSaver;
 import dev.dunlin.node.replication.ReplicaProgress;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /// after some seconds, and until then it would wait for replies from a node that is gone.
 ///
 /// A node that was told to end by a signal but cannot save keeps serving, as Redis does. It tries again every few seconds,
-/// because the signal comes only once.
+/// because a service manager sends the signal only once.
 ///
 /// Thread: owned by the node's loop.
 final class NodeShutdown implements Shutdown {
@@ -67,6 +68,7 @@ final class NodeShutdown implements Shutdown {
     private State state = State.SERVING;
     private Manner manner = Manner.of(List.of());
     private @Nullable Setting<List<String>> signalOptions;
+    private Timer retry = () -> {};
     private long targetOffset;
     private long deadlineMs;
 
@@ -110,6 +112,7 @@ final class NodeShutdown implements Shutdown {
 
     /// Same as SHUTDOWN, but on a signal: no client waits for the outcome.
     void signal(Setting<List<String>> options, long nowMs) {
+        retry.cancel();
         signalOptions = options;
         begin(Manner.of(settings.get(options)), nowMs);
     }
@@ -266,7 +269,8 @@ final class NodeShutdown implements Shutdown {
         serveOn();
         Setting<List<String>> options = signalOptions;
         if (options != null) {
-            loop.timer(RETRY_MS, () -> signal(options, loop.nowMs()));
+            retry.cancel();
+            retry = loop.timer(RETRY_MS, () -> signal(options, loop.nowMs()));
         }
     }
 
@@ -279,6 +283,8 @@ final class NodeShutdown implements Shutdown {
             persistence.cancelSave();
         }
         handOver.cancel();
+        signalOptions = null;
+        retry.cancel();
         LOG.warn("shutdown aborted");
         serveOn();
         return true;

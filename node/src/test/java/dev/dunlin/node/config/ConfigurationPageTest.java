@@ -57,7 +57,8 @@ class ConfigurationPageTest {
 
                 ## Accepted without effect
 
-                A node checks, shows and keeps these, so that a redis.conf works as it is, but they change nothing.
+                A node checks, shows and keeps these, so that a redis.conf works as it is, but they change nothing. The log names each one that is set to
+                something other than its default, once, with the reason. Where ignoring a value would leave a door open, it is refused.
 
                 | directives | why |
                 |---|---|

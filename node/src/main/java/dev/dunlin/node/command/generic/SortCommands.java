@@ -12,6 +12,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.KeySpec;
+import dev.dunlin.node.config.ProcessDirectives;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -85,10 +86,11 @@ public final class SortCommands {
             isSet = ValueKind.isSet(kind);
             SortableKeys.addTo(ctx, ref, elements);
         }
+        String locale = ctx.services().settings().get(ProcessDirectives.LOCALE_COLLATE);
         try (var lookup = new SortLookup(ctx)) {
             List<byte[]> sorted =
                     request.sorts()
-                            ? SortOrder.sort(elements, request, lookup)
+                            ? SortOrder.sort(elements, request, lookup, locale)
                             : unsorted(elements, isSet, request);
             List<byte[]> window = request.window(sorted);
             if (request.stores()) {

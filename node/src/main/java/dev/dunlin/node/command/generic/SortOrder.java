@@ -4,6 +4,7 @@ package dev.dunlin.node.command.generic;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.offheap.Collation;
 import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,10 +16,12 @@ import org.jspecify.annotations.Nullable;
 /// The order in which SORT puts elements: by number or by bytes, of the elements or of their weights.
 ///
 /// Elements with equal numbers are ordered by their bytes. An element without a weight comes first in an order by bytes, and
-/// counts as 0 in an order by number. Bytes are compared as in the C locale.
+/// counts as 0 in an order by number. A result that is stored never depends on the locale, because replicas must store the same.
 final class SortOrder {
     private static final RespError NOT_A_NUMBER =
             RespError.of("ERR One or more scores can't be converted into double");
+    private static final RespError LOCALE_GONE =
+            RespError.of("ERR the locale of locale-collate is no longer installed");
 
     /// Text that C's `strtod` accepts as a number up to its last character.
     private static final Pattern NUMBER =
@@ -37,8 +40,10 @@ final class SortOrder {
 
     /// {@return the elements in the order that the request asks for}
     ///
+    /// @param locale `locale-collate`
     /// @throws CommandException when a weight should be a number and is not
-    static List<byte[]> sort(List<byte[]> elements, SortRequest request, SortLookup lookup) {
+    static List<byte[]> sort(
+            List<byte[]> elements, SortRequest request, SortLookup lookup, String locale) {
         List<Weighed> weighed = new ArrayList<>(elements.size());
         SortPattern by = request.by();
         boolean numbers = true;
@@ -54,8 +59,23 @@ final class SortOrder {
         if (!numbers) {
             throw new CommandException(NOT_A_NUMBER);
         }
-        Comparator<Weighed> order =
-                request.alphabetic() ? byBytes(request.stores()) : SortOrder::compareNumbers;
+        if (!request.alphabetic()) {
+            return inOrder(weighed, request, SortOrder::compareNumbers);
+        }
+        if (request.stores()) {
+            return inOrder(weighed, request, byText(SortOrder::compare));
+        }
+        if (locale.isEmpty()) {
+            return inOrder(weighed, request, byText(SortOrder::compareUpToZero));
+        }
+        try (Collation collation =
+                Collation.open(locale).orElseThrow(() -> new CommandException(LOCALE_GONE))) {
+            return inOrder(weighed, request, byText(collation::compare));
+        }
+    }
+
+    private static List<byte[]> inOrder(
+            List<Weighed> weighed, SortRequest request, Comparator<Weighed> order) {
         weighed.sort(request.descending() ? order.reversed() : order);
         List<byte[]> sorted = new ArrayList<>(weighed.size());
         weighed.forEach(each -> sorted.add(each.element));
@@ -74,18 +94,18 @@ final class SortOrder {
         return compare(left.element, right.element);
     }
 
-    /// @param whole compare all bytes; if false, only up to a zero byte, as Redis does when the result is not stored
-    private static Comparator<Weighed> byBytes(boolean whole) {
+    private static Comparator<Weighed> byText(Comparator<byte[]> texts) {
         return (left, right) -> {
             byte @Nullable [] a = left.weight;
             byte @Nullable [] b = right.weight;
             if (a == null || b == null) {
                 return Boolean.compare(a != null, b != null);
             }
-            return whole ? compare(a, b) : compareUpToZero(a, b);
+            return texts.compare(a, b);
         };
     }
 
+    /// Redis treats the weights as C strings when the result is not stored.
     private static int compareUpToZero(byte[] a, byte[] b) {
         return Arrays.compareUnsigned(a, 0, lengthUpToZero(a), b, 0, lengthUpToZero(b));
     }

@@ -167,7 +167,8 @@ final class RedisLibrary {
         }
         String line = text.toString().replaceAll("\\p{Cntrl}", " ");
         switch (level.intValue()) {
-            case 0, 1 -> LOG.debug("{}", line);
+            case 0 -> LOG.trace("{}", line);
+            case 1 -> LOG.debug("{}", line);
             case 2 -> LOG.info("{}", line);
             default -> LOG.warn("{}", line);
         }

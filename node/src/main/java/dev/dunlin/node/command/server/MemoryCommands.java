@@ -203,11 +203,7 @@ public final class MemoryCommands {
         field(reply, "allocator.allocated", memory.allocated());
         field(reply, "allocator.active", memory.allocatorResident());
         field(reply, "allocator.resident", memory.allocatorResident());
-        ratio(
-                reply,
-                "allocator-fragmentation.ratio",
-                (double) memory.allocatorResident(),
-                memory.allocated());
+        ratio(reply, "allocator-fragmentation.ratio", memory.allocatorFragmentation(), 1);
         field(
                 reply,
                 "allocator-fragmentation.bytes",

@@ -18,6 +18,7 @@ import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.observe.ProcessStats;
 import dev.dunlin.node.offheap.Entry;
+import dev.dunlin.node.process.Supervisor;
 import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.ReplicationInfo;
@@ -66,6 +67,7 @@ public final class NodeFacts implements InfoFacts {
                 64,
                 observation.transport(),
                 ProcessHandle.current().pid(),
+                Supervisor.isSystemd(settings),
                 observation.runId(),
                 services.port(),
                 ctx.nowMs(),

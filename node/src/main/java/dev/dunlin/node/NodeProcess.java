@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node;
+
+import dev.dunlin.clusterbus.store.NodesConfException;
+import dev.dunlin.node.config.CommandLine;
+import dev.dunlin.node.config.ConfigException;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.IgnoredDirectives;
+import dev.dunlin.node.config.ProcessDirectives;
+import dev.dunlin.node.config.Setting;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.process.Daemon;
+import dev.dunlin.node.process.OomScore;
+import dev.dunlin.node.process.PidFile;
+import dev.dunlin.node.process.ProcessLog;
+import dev.dunlin.node.process.SharedSettings;
+import dev.dunlin.node.process.Signals;
+import dev.dunlin.node.process.Supervisor;
+import dev.dunlin.node.server.Node;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs the nodes of a process from their start to their end, and connects them with what they share (see the package `process`).
+///
+/// Thread: the main thread, which waits for futures that other threads complete.
+final class NodeProcess {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
+
+    private final Settings settings;
+    private final List<Settings> ofNodes;
+    private final Supervisor supervisor;
+    private final OomScore oomScore;
+    private final SharedSettings shared;
+    private final IgnoredDirectives ignored = new IgnoredDirectives();
+    private final CompletableFuture<List<Node>> started = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> signalled = new CompletableFuture<>();
+
+    /// Completed with the exit status.
+    private final CompletableFuture<Integer> ended = new CompletableFuture<>();
+
+    NodeProcess(CommandLine line) throws ConfigException {
+        settings = line.settings().copy();
+        ofNodes = line.each();
+        supervisor = new Supervisor(settings);
+        oomScore = new OomScore(settings, ofNodes.size());
+        shared = new SharedSettings(settings, this::obey);
+    }
+
+    /// {@return the exit status: 0 after a signal or SHUTDOWN, 1 when a node had to stop by itself}
+    int run() throws IOException, NodesConfException {
+        endOn("TERM", Directives.SHUTDOWN_ON_SIGTERM);
+        endOn("INT", ProcessDirectives.SHUTDOWN_ON_SIGINT);
+        Signals.handle("HUP", () -> LOG.debug("SIGHUP is ignored"));
+        List<Node> nodes = new ArrayList<>();
+        Optional<PidFile> pidFile = Optional.empty();
+        try {
+            for (Settings own : ofNodes) {
+                nodes.add(start(own));
+            }
+            // Not earlier: a second start, which finds the port taken, must leave the file alone.
+            pidFile =
+                    PidFile.write(
+                            settings.get(ProcessDirectives.PID_FILE),
+                            Path.of(settings.get(Directives.DIR)));
+            Daemon.detach();
+            return serve(List.copyOf(nodes));
+        } finally {
+            nodes.forEach(Node::close);
+            pidFile.ifPresent(PidFile::remove);
+        }
+    }
+
+    private Node start(Settings own) throws IOException, NodesConfException {
+        ignored.watch(own);
+        SharedSettings.Member member = shared.join(own);
+        int port = own.get(Directives.PORT);
+        Node node =
+                Node.start(
+                        own,
+                        () -> {
+                            LOG.error("the node on port {} had to stop, so the process ends", port);
+                            ended.complete(1);
+                        });
+        node.offer(() -> follow(node, member, true));
+        return node;
+    }
+
+    /// Keeps a node and the process in step. On the node's loop.
+    private void follow(Node node, SharedSettings.Member member, boolean wasPrimary) {
+        member.catchUp();
+        boolean primary = !node.replication().isReplica();
+        if (primary != wasPrimary) {
+            oomScore.roleChanged(primary);
+        }
+        node.after(NodeLoop.TICK_MS, () -> follow(node, member, primary));
+    }
+
+    /// On the loop of the node that got CONFIG SET.
+    private void obey(Settings changed) {
+        oomScore.change(changed);
+        ProcessLog.installed().ifPresent(log -> log.change(changed));
+    }
+
+    private int serve(List<Node> nodes) {
+        started.complete(nodes);
+        // SHUTDOWN ends one node; the process ends with the last one.
+        all(nodes, node -> node.shutDown().thenRunAsync(node::close, NodeProcess::inNewThread))
+                .thenRun(() -> ended.complete(0));
+        signalled.thenRunAsync(() -> awaitDrained(nodes), NodeProcess::inNewThread);
+        supervisor.loading();
+        CompletableFuture<Boolean> ready =
+                all(nodes, Node::ready).handle((_, failure) -> failure == null);
+        CompletableFuture<Object> stopping = CompletableFuture.anyOf(signalled, ended);
+        CompletableFuture.anyOf(ready, stopping).join();
+        if (ready.getNow(false)) {
+            supervisor.ready();
+            CompilerThreads.giveWay();
+        }
+        stopping.join();
+        supervisor.stopping();
+        return ended.join();
+    }
+
+    private void endOn(String signal, Setting<List<String>> options) {
+        Signals.handle(
+                signal,
+                () -> {
+                    LOG.info("received SIG{}", signal);
+                    started.thenAccept(nodes -> nodes.forEach(node -> node.signal(options)));
+                    signalled.complete(true);
+                });
+    }
+
+    /// Ends the process even if the loop of a node has stalled. That node has not saved, which the status says.
+    private void awaitDrained(List<Node> nodes) {
+        nodes.forEach(Node::awaitDrained);
+        ended.complete(nodes.stream().allMatch(node -> node.shutDown().isDone()) ? 0 : 1);
+    }
+
+    private static CompletableFuture<Void> all(
+            List<Node> nodes, Function<Node, CompletableFuture<?>> each) {
+        return CompletableFuture.allOf(
+                nodes.stream().map(each).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static void inNewThread(Runnable task) {
+        Thread.ofPlatform().name("shutdown").start(task);
+    }
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.node.testkit.Programs;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `locale-collate` beside a redis-server that has the same locale from its environment.
+@Timeout(300)
+class LocaleTest {
+    @TempDir private Path dir;
+
+    @Test
+    void givenALocale_whenSorting_thenTheOrderIsThatOfRedis() throws Exception {
+        Programs.find("locale-gen");
+        Programs.run("localedef", "-i", "de_DE", "-f", "ISO-8859-1", dir.resolve("de_DE"));
+        int port = Ports.free();
+        var builder =
+                new ProcessBuilder(
+                                Programs.find("redis-server"),
+                                "--bind",
+                                "127.0.0.1",
+                                "--port",
+                                "" + port,
+                                "--dir",
+                                dir.toString())
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        Map<String, String> environment = Map.of("LOCPATH", dir.toString(), "LC_ALL", "de_DE");
+        builder.environment().putAll(environment);
+        Process redis = builder.start();
+        try (var node = new Started(dir, environment, "--locale-collate de_DE")) {
+            for (String command :
+                    List.of(
+                            "RPUSH l b Z ä a",
+                            "SORT l ALPHA",
+                            "RPUSH m ß ss st A-b ab _c 10 9 x\0y",
+                            "SORT m ALPHA DESC",
+                            "SORT l ALPHA STORE s",
+                            "LRANGE s 0 -1")) {
+                assertThat(node.ask(command.split(" ")))
+                        .as(command)
+                        .isEqualTo(Started.ask(port, command.split(" ")));
+            }
+            assertThat(node.ask("CONFIG", "SET", "locale-collate", "xx_XX"))
+                    .endsWith("Invalid locale name");
+            assertThat(node.ask("SORT", "l", "ALPHA")).isEqualTo("[$a $ä $b $Z]");
+            node.set("locale-collate", "");
+            assertThat(node.ask("SORT", "l", "ALPHA")).isEqualTo("[$Z $a $b $ä]");
+        } finally {
+            redis.destroyForcibly().waitFor();
+        }
+    }
+}
