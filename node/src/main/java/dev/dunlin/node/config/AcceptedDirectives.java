@@ -11,7 +11,7 @@ import static dev.dunlin.node.config.SettingTypes.yesNo;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Directives of Redis 8.2 and Valkey 9.1 that a node checks, keeps, shows and writes back, but that change nothing in it. Each topic is the reason for those
+/// Directives of Redis 8.8 and Valkey 9.1 that a node checks, keeps, shows and writes back, but that change nothing in it. Each topic is the reason for those
 /// below it.
 ///
 /// They are accepted so that a redis.conf and the tools that set them work unchanged; [IgnoredDirectives] names those that are set. One that
@@ -51,6 +51,7 @@ final class AcceptedDirectives {
         var cores = new Topic("a node is one thread; a machine with many cores runs many nodes (`--nodes`)");
         cores.fixed("io-threads", integer(1, 128), 1);
         cores.fixed("io-threads-do-reads", yesNo(), false);
+        cores.mutable("lookahead", integer(1, MAX), 16);
         cores.mutable("prefetch-batch-max-size", integer(0, 128), 16);
         cores.mutable("max-new-connections-per-cycle", integer(0, 1000), 10);
         cores.mutable("max-new-tls-connections-per-cycle", integer(0, 1000), 1);
@@ -85,16 +86,33 @@ final class AcceptedDirectives {
         lists.mutable("list-compress-depth", integer(0, MAX), 0);
 
         var replication = new Topic("replication decides this itself: a replica loads from a temporary file");
-        replication.mutable("repl-diskless-load", oneOf("disabled", "on-empty-db", "swapdb"), "disabled");
+        replication.mutable("repl-diskless-load", oneOf("disabled", "on-empty-db", "swapdb", "flushdb", "flush-before-load"), "disabled");
         replication.mutable("repl-disable-tcp-nodelay", yesNo(), false);
         replication.mutable("dual-channel-replication-enabled", yesNo(), false);
         replication.mutable("replica-full-sync-buffer-limit", hugeMemory(), 0L);
 
         var cluster = new Topic("a node decides by itself when moved slots change their owner, ends when it cannot save nodes.conf, and counts only the keys of its slots");
         cluster.mutable("slot-migration-max-failover-repl-bytes", longInteger(-1, LONG_MAX), 0L);
+        cluster.mutable("cluster-slot-migration-handoff-max-lag-bytes", hugeMemory(), 1L << 20);
+        cluster.mutable("cluster-slot-migration-write-pause-timeout", longInteger(0, LONG_MAX), 10_000L);
         cluster.mutable("cluster-config-save-behavior", oneOf("sync", "best-effort"), "sync");
         cluster.mutable("cluster-slot-stats-enabled", yesNo(), false);
         cluster.mutable("cluster-compatibility-sample-ratio", integer(0, 100), 0);
+
+        var missing = new Topic("a node has no arrays, no idempotent XADD and no histograms of the memory of keys");
+        missing.mutable("array-slice-size", integer(256, 65_536), 4096);
+        missing.mutable("array-sparse-kmax", integer(0, 256), 10);
+        missing.mutable("array-sparse-kmin", integer(0, 256), 5);
+        missing.mutable("stream-idmp-duration", integer(1, 86_400), 100);
+        missing.mutable("stream-idmp-maxsize", integer(1, 10_000), 100);
+        missing.mutable("key-memory-histograms", yesNo(), false);
+
+        var slowlog = new Topic("an entry of SLOWLOG always keeps up to 32 arguments, and 128 bytes of each");
+        slowlog.mutable("slowlog-entry-max-argc", integer(2, MAX), 32);
+        slowlog.mutable("slowlog-entry-max-string-len", longInteger(1, LONG_MAX), 128L);
+
+        var damage = new Topic("a damaged append-only file is repaired with `dunlin-node check-aof --fix`");
+        damage.mutable("aof-load-corrupt-tail-max-size", longInteger(0, LONG_MAX), 0L);
 
         var announced = new Topic("all clients are told the same address, so only the default is accepted");
         String instead = "all clients are told the same; use cluster-announce-ip and cluster-announce-port";
@@ -102,7 +120,7 @@ final class AcceptedDirectives {
         announced.mutable("cluster-announce-client-ipv6", SpecialTypes.only(text(), "", instead), "");
         announced.mutable("cluster-announce-client-port", SpecialTypes.only(integer(0, 65535), 0, instead), 0);
 
-        List<Topic> others = List.of(forks, pinning, ticks, cores, freeing, slices, secrets, order, versions, checks, disk, lists, replication, cluster, announced);
+        List<Topic> others = List.of(forks, pinning, ticks, cores, freeing, slices, secrets, order, versions, checks, disk, lists, replication, cluster, missing, slowlog, damage, announced);
         return Stream.of(others, AccessDirectives.reasons(), NetworkDirectives.reasons(), ProcessDirectives.reasons()).flatMap(List::stream).toList();
     }
     // spotless:on

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Files with all directives of other servers, each with its default.
 class OtherServersConfigurationTest {
     @ParameterizedTest
-    @ValueSource(strings = {"redis-8.2", "valkey-9.1"})
+    @ValueSource(strings = {"redis-8.2", "redis-8.8", "valkey-9.1"})
     void givenAFileWithAllDirectivesOfAServer_whenANodeStartsWithIt_thenItKnowsThem(String server)
             throws Exception {
         Path file = Path.of("src/test/resources/golden/config", server + ".conf");
