@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus;
 
 import dev.dunlin.clusterbus.engine.EngineConfig;
+import dev.dunlin.clusterbus.transport.LinkGuard;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param busPort port to listen on: `cluster-port`, else client port + 10000; what is announced may differ
 /// @param bindSource `bind-source-addr`, null when the kernel may choose
 /// @param linkSendBufferBytes `cluster-link-sendbuf-limit`; 0 stands for our default, never for no limit
+/// @param tls `tls-cluster`: whether the main client port of each node is its TLS port
+/// @param guard keeps strangers off the links
 /// @param engine settings that the cluster's rules depend on
 public record BusConfig(
         Path nodesConf,
@@ -21,6 +24,8 @@ public record BusConfig(
         int busPort,
         @Nullable InetAddress bindSource,
         long linkSendBufferBytes,
+        boolean tls,
+        LinkGuard guard,
         EngineConfig engine) {
     public BusConfig {
         bind = List.copyOf(bind);

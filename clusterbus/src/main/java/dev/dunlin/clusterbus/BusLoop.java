@@ -242,8 +242,8 @@ final class BusLoop {
                 view = newView;
                 host.viewChanged(newView);
             }
-            case Effect.ReplicateFrom(var primary, String ip, int port, boolean fullSync) ->
-                    host.replicateFrom(primary, ip, port, fullSync);
+            case Effect.ReplicateFrom(var primary, var address, boolean fullSync) ->
+                    host.replicateFrom(primary, address, fullSync);
             case Effect.PromoteSelf(long configEpoch) -> host.becomePrimary(configEpoch);
             case Effect.EmptyDatabase() -> host.emptyDatabase();
             case Effect.PauseWrites(long untilMs) -> host.pauseWrites(untilMs);

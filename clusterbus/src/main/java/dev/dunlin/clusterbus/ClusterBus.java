@@ -24,6 +24,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.List;
@@ -110,7 +111,7 @@ public final class ClusterBus implements AutoCloseable {
             SteadyClock clock,
             NameLookups.Source names)
             throws IOException, NodesConfException {
-        var file = NodesConfFile.open(config.nodesConf());
+        var file = NodesConfFile.open(config.nodesConf(), config.tls());
         boolean started = false;
         try {
             var bus = new ClusterBus(config, host, transport, clock, names, file);
@@ -153,7 +154,8 @@ public final class ClusterBus implements AutoCloseable {
                             transport,
                             LinkLimits.defaults().withSendBufferBytes(config.linkSendBufferBytes()),
                             stats,
-                            config.bindSource());
+                            config.guard());
+            network.bindSource(config.bindSource());
             network.nodeTimeoutMs(config.engine().nodeTimeoutMs());
             var engine = new ClusterEngine(config.engine(), state, random, clock.nowMs());
             bus =
@@ -288,6 +290,11 @@ public final class ClusterBus implements AutoCloseable {
     /// Applies settings that were changed at run time.
     public void configure(EngineConfig config) {
         submit(() -> bus.configure(config));
+    }
+
+    /// Changes `bind-source-addr` for new links.
+    public void bindSource(@Nullable InetAddress address) {
+        submit(() -> network.bindSource(address));
     }
 
     /// Changes `cluster-link-sendbuf-limit`; 0 stands for our default.

@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus;
 
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.PublishBody;
@@ -27,7 +28,7 @@ public interface ClusterHost {
     /// Become a replica of `primary`, whatever the node was before.
     ///
     /// @param fullSync whether a partial synchronisation must not be tried, because the node has the data of another shard
-    void replicateFrom(NodeId primary, String ip, int port, boolean fullSync);
+    void replicateFrom(NodeId primary, NodeAddress address, boolean fullSync);
 
     /// Become a primary: stop replicating, keep the data, start a new replication id with the old one as secondary.
     void becomePrimary(long configEpoch);

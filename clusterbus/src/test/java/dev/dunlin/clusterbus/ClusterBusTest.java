@@ -18,6 +18,7 @@ import dev.dunlin.clusterbus.testkit.Await;
 import dev.dunlin.clusterbus.testkit.BusNode;
 import dev.dunlin.clusterbus.testkit.FakePeer;
 import dev.dunlin.clusterbus.transport.BusTransport;
+import dev.dunlin.clusterbus.transport.LinkGuard;
 import dev.dunlin.clusterbus.wire.BusCodec;
 import dev.dunlin.clusterbus.wire.DecodeFailure;
 import dev.dunlin.clusterbus.wire.FailoverAuthAck;
@@ -164,6 +165,8 @@ class ClusterBusTest {
                         config.busPort(),
                         null,
                         0,
+                        false,
+                        LinkGuard.NONE,
                         config.engine());
         assertThatThrownBy(() -> ClusterBus.start(otherFile, node.host, BusTransport.nio()))
                 .isInstanceOf(IOException.class)

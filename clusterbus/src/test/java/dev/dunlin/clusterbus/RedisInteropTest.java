@@ -91,7 +91,7 @@ class RedisInteropTest {
                     .contains("127.0.0.1:" + node.port() + "@" + node.busPort() + " master");
             // Redis does not save at once what it learns from gossip.
             server.call("cluster", "saveconfig");
-            var saved = NodesConf.read(server.nodesConf());
+            var saved = NodesConf.read(server.nodesConf(), false);
             assertThat(saved.myself().id().value()).isEqualTo(server.id());
             assertThat(saved.myself().slots()).isEqualTo(seen.slots());
             assertThat(saved.nodes()).hasSize(4);

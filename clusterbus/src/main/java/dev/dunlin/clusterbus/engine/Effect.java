@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.PersistedState;
 import dev.dunlin.clusterbus.model.SlotSet;
@@ -37,7 +38,7 @@ public sealed interface Effect {
     /// Become a replica of `primary`, whatever the node was before.
     ///
     /// @param fullSync whether a partial synchronisation must not be tried, because the node has the data of another shard
-    record ReplicateFrom(NodeId primary, String ip, int port, boolean fullSync) implements Effect {}
+    record ReplicateFrom(NodeId primary, NodeAddress address, boolean fullSync) implements Effect {}
 
     /// Become a primary: stop replicating, keep the data, start a new replication id with the old one as secondary.
     record PromoteSelf(long configEpoch) implements Effect {}

@@ -60,6 +60,15 @@ final class Membership {
 
     /// The other side of a handshake has told us its id.
     void completeHandshake(Node node, BusHeader header, Link link) {
+        // CLUSTER MEET names only one port for clients.
+        NodeAddress met = node.address;
+        node.address =
+                new NodeAddress(
+                        met.ip(),
+                        met.port(),
+                        met.busPort(),
+                        header.secondaryPort(),
+                        met.hostname());
         Node known = core.table.find(header.sender());
         if (known != null) {
             // We knew it by its real id already; only its address can be new.

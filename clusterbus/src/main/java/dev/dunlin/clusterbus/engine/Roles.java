@@ -88,10 +88,7 @@ final class Roles {
     static Effect.ReplicateFrom follow(Node primary, boolean fullSync) {
         String ip = primary.dialIp();
         return new Effect.ReplicateFrom(
-                primary.id(),
-                ip == null ? primary.address.ip() : ip,
-                primary.address.port(),
-                fullSync);
+                primary.id(), ip == null ? primary.address : primary.address.withIp(ip), fullSync);
     }
 
     /// Applies what `sender` says about its own role.

@@ -99,6 +99,11 @@ public record NodeAddress(
         return new NodeAddress(newIp, port, busPort, secondaryPort, hostname);
     }
 
+    /// {@return this address with the other client port as its main one}
+    public NodeAddress withPortsSwapped() {
+        return new NodeAddress(ip, secondaryPort, busPort, port, hostname);
+    }
+
     public NodeAddress withHostname(@Nullable String newHostname) {
         return new NodeAddress(ip, port, busPort, secondaryPort, newHostname);
     }

@@ -17,6 +17,8 @@ import java.util.stream.Collectors;
 ///
 /// It is written in the form of Redis 7.2, which Valkey 8 reads too; files of Redis 7.0 are read as well.
 ///
+/// The file has the plain port in front and the other one in `tls-port`, whichever is the main one. Methods take `tls-cluster` as `tls`.
+///
 /// Thread: stateless.
 public final class NodesConf {
     static final String SHARD_ID = "shard-id";
@@ -37,15 +39,15 @@ public final class NodesConf {
     private NodesConf() {}
 
     /// {@return the state that `text` holds}
-    public static PersistedState read(String text) throws NodesConfException {
-        return new NodesConfReader().read(text);
+    public static PersistedState read(String text, boolean tls) throws NodesConfException {
+        return new NodesConfReader(tls).read(text);
     }
 
     /// {@return the whole file}
-    public static String write(PersistedState state) {
+    public static String write(PersistedState state, boolean tls) {
         var text = new StringBuilder();
         for (PersistedNode node : state.nodes()) {
-            appendNode(text, node);
+            appendNode(text, node, tls);
             if (node.flags().isMyself()) {
                 for (OpenSlot open : state.openSlots()) {
                     text.append(' ').append(open);
@@ -59,9 +61,9 @@ public final class NodesConf {
         return text.toString();
     }
 
-    private static void appendNode(StringBuilder text, PersistedNode node) {
+    private static void appendNode(StringBuilder text, PersistedNode node, boolean tls) {
         text.append(node.id()).append(' ');
-        appendAddress(text, node);
+        appendAddress(text, node, tls);
         text.append(' ').append(node.flags().text());
         text.append(' ').append(node.primary() == null ? NO_PRIMARY : node.primary().value());
         text.append(' ').append(node.pingSentMs());
@@ -77,8 +79,8 @@ public final class NodesConf {
         }
     }
 
-    private static void appendAddress(StringBuilder text, PersistedNode node) {
-        NodeAddress address = node.address();
+    private static void appendAddress(StringBuilder text, PersistedNode node, boolean tls) {
+        NodeAddress address = tls ? node.address().withPortsSwapped() : node.address();
         text.append(address.ip()).append(':').append(address.port());
         text.append('@').append(address.busPort()).append(',');
         if (address.hostname() != null) {

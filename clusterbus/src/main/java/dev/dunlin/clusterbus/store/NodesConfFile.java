@@ -39,6 +39,7 @@ public final class NodesConfFile implements AutoCloseable {
     private final Path temporary;
     private final Path synced;
     private final Path directory;
+    private final boolean tls;
     private final Disk disk;
     private final FileChannel lockChannel;
     private final FileLock lock;
@@ -46,11 +47,13 @@ public final class NodesConfFile implements AutoCloseable {
     /// Whether the file is on the device as it is, so that it must be kept before an unsynced one replaces it.
     private boolean onDevice;
 
-    private NodesConfFile(Path file, Disk disk, FileChannel lockChannel, FileLock lock) {
+    private NodesConfFile(
+            Path file, boolean tls, Disk disk, FileChannel lockChannel, FileLock lock) {
         this.file = file;
         this.temporary = sibling(file, ".tmp");
         this.synced = sibling(file, ".synced");
         this.directory = Objects.requireNonNull(file.getParent(), "an absolute path has a parent");
+        this.tls = tls;
         this.disk = disk;
         this.lockChannel = lockChannel;
         this.lock = lock;
@@ -59,11 +62,15 @@ public final class NodesConfFile implements AutoCloseable {
     /// Takes the lock; the file itself need not exist yet.
     ///
     /// Throws `NodesConfException` when another node, of this process or another one, holds it.
-    public static NodesConfFile open(Path file) throws IOException, NodesConfException {
-        return open(file, new Disk.Real());
+    ///
+    /// @param tls `tls-cluster`; see [NodesConf]
+    public static NodesConfFile open(Path file, boolean tls)
+            throws IOException, NodesConfException {
+        return open(file, tls, new Disk.Real());
     }
 
-    static NodesConfFile open(Path file, Disk disk) throws IOException, NodesConfException {
+    static NodesConfFile open(Path file, boolean tls, Disk disk)
+            throws IOException, NodesConfException {
         Path absolute = file.toAbsolutePath();
         var channel =
                 FileChannel.open(
@@ -79,7 +86,7 @@ public final class NodesConfFile implements AutoCloseable {
                                 + absolute
                                 + " is already used by a different node; give each node its own file");
             }
-            return new NodesConfFile(absolute, disk, channel, lock);
+            return new NodesConfFile(absolute, tls, disk, channel, lock);
         } finally {
             if (lock == null) {
                 channel.close();
@@ -133,7 +140,7 @@ public final class NodesConfFile implements AutoCloseable {
         return !complete && BEGINNING.matcher(text).lookingAt();
     }
 
-    private static @Nullable PersistedState load(Path file) throws IOException, NodesConfException {
+    private @Nullable PersistedState load(Path file) throws IOException, NodesConfException {
         if (Files.size(file) == 0) {
             return null;
         }
@@ -141,7 +148,7 @@ public final class NodesConfFile implements AutoCloseable {
             throw new NodesConfException(file + " is too large to be a nodes.conf");
         }
         try {
-            return NodesConf.read(Files.readString(file, UTF_8));
+            return NodesConf.read(Files.readString(file, UTF_8), tls);
         } catch (NodesConfException broken) {
             throw new NodesConfException(file + ": " + broken.getMessage());
         }
@@ -152,7 +159,7 @@ public final class NodesConfFile implements AutoCloseable {
     /// After an `IOException` the file holds either the old or the new state, complete; the caller cannot know which.
     public void save(PersistedState state, boolean fsync) throws IOException {
         boolean force = fsync || !keepSynced();
-        disk.write(temporary, NodesConf.write(state).getBytes(UTF_8));
+        disk.write(temporary, NodesConf.write(state, tls).getBytes(UTF_8));
         if (force) {
             disk.force(temporary);
         }

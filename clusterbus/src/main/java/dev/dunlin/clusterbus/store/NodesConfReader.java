@@ -34,6 +34,11 @@ final class NodesConfReader {
     private long currentEpoch;
     private long lastVoteEpoch;
     private int line;
+    private final boolean tls;
+
+    NodesConfReader(boolean tls) {
+        this.tls = tls;
+    }
 
     PersistedState read(String text) throws NodesConfException {
         for (String content : text.split("\n", -1)) {
@@ -220,6 +225,7 @@ final class NodesConfReader {
         private @Nullable String humanNodename;
         private @Nullable ShardId shardId;
         private int secondaryPort;
+        private boolean swapped;
 
         AddressField(String field) throws NodesConfException {
             String[] parts = field.split(",", -1);
@@ -246,7 +252,8 @@ final class NodesConfReader {
             for (int i = 2; i < parts.length; i++) {
                 readAux(parts[i]);
             }
-            address = new NodeAddress(ip, port, busPort, secondaryPort, hostname);
+            var written = new NodeAddress(ip, port, busPort, secondaryPort, hostname);
+            address = swapped ? written.withPortsSwapped() : written;
         }
 
         private void readAux(String part) throws NodesConfException {
@@ -268,8 +275,11 @@ final class NodesConfReader {
                     }
                     humanNodename = value.isEmpty() ? null : value;
                 }
-                // The port of the other protocol than the main port's.
-                case NodesConf.TLS_PORT, NodesConf.TCP_PORT -> secondaryPort = port(value);
+                // The port of the other protocol than that of the port in front.
+                case NodesConf.TLS_PORT, NodesConf.TCP_PORT -> {
+                    secondaryPort = port(value);
+                    swapped = secondaryPort != 0 && tls == part.startsWith(NodesConf.TLS_PORT);
+                }
                 case NodesConf.CLIENT_IPV4, NodesConf.CLIENT_IPV6 -> {
                     // Valkey's addresses for clients. We need not keep them:
                     // the next ping announces them again.

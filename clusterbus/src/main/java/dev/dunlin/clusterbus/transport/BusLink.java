@@ -77,6 +77,10 @@ public final class BusLink {
                 : "";
     }
 
+    boolean isInbound() {
+        return inbound;
+    }
+
     public boolean isOpen() {
         return state == State.OPEN;
     }

@@ -15,26 +15,34 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the bus loop.
 public final class BusNetwork {
-    private static final int KEEP_ALIVE_PROBES = 3;
 
     private final EventLoop loop;
     private final BusTransport transport;
     private final LinkContext context;
-    private final @Nullable InetAddress bindSource;
+    private final LinkGuard guard;
+    private @Nullable InetAddress bindSource;
     private int connectTimeoutMs;
     private int keepAliveSeconds;
 
-    /// @param bindSource local address of outbound connections (`bind-source-addr`), null to let the kernel choose
     public BusNetwork(
             EventLoop loop,
             BusTransport transport,
             LinkLimits limits,
             LinkStats stats,
-            @Nullable InetAddress bindSource) {
+            LinkGuard guard) {
         this.loop = loop;
         this.transport = transport;
         this.context = new LinkContext(limits, stats);
-        this.bindSource = bindSource;
+        this.guard = guard;
+    }
+
+    /// Sets the local address of links opened from now on; null lets the kernel choose.
+    public void bindSource(@Nullable InetAddress address) {
+        bindSource = address;
+    }
+
+    LinkGuard guard() {
+        return guard;
     }
 
     /// Sets the timeouts that follow from the node timeout, for links opened from now on.
@@ -109,13 +117,9 @@ public final class BusNetwork {
     /// Sets up `channel` to carry `link`.
     void prepare(Channel channel, BusLink link) {
         link.attach(channel);
-        var keepAlive = transport.keepAlive();
-        var config = channel.config();
-        config.setOption(ChannelOption.TCP_NODELAY, true);
-        config.setOption(ChannelOption.SO_KEEPALIVE, true);
-        config.setOption(keepAlive.idle(), keepAliveSeconds);
-        config.setOption(keepAlive.interval(), Math.max(1, keepAliveSeconds / KEEP_ALIVE_PROBES));
-        config.setOption(keepAlive.count(), KEEP_ALIVE_PROBES);
+        channel.config().setOption(ChannelOption.TCP_NODELAY, true);
+        transport.keepAlive().set(channel, keepAliveSeconds);
+        guard.protect(channel, link.isInbound());
         channel.pipeline().addLast(new FrameDecoder(link));
     }
 }

@@ -97,7 +97,8 @@ public final class BusServer implements AutoCloseable {
         @Override
         @SuppressWarnings("FutureReturnValueIgnored") // Nothing can be done if it fails.
         protected void initChannel(Channel channel) {
-            if (!network.context().admitInbound()) {
+            if (!network.guard().admits(channel.remoteAddress())
+                    || !network.context().admitInbound()) {
                 network.context().stats().inboundWasRefused();
                 channel.close();
                 return;

@@ -24,7 +24,21 @@ public record BusTransport(
     public record KeepAlive(
             ChannelOption<Integer> idle,
             ChannelOption<Integer> interval,
-            ChannelOption<Integer> count) {}
+            ChannelOption<Integer> count) {
+        private static final int PROBES = 3;
+
+        /// Linux refuses more.
+        private static final int SECONDS_MAX = 32_767;
+
+        /// Has the kernel probe a connection that was silent for `seconds`.
+        public void set(Channel channel, int seconds) {
+            var config = channel.config();
+            config.setOption(ChannelOption.SO_KEEPALIVE, true);
+            config.setOption(idle, Math.min(seconds, SECONDS_MAX));
+            config.setOption(interval, Math.clamp(seconds / PROBES, 1, SECONDS_MAX));
+            config.setOption(count, PROBES);
+        }
+    }
 
     /// {@return the transport that runs everywhere}
     public static BusTransport nio() {

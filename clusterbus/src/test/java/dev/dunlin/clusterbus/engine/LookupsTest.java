@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.engine.EngineHarness.Peer;
+import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.Gossip;
@@ -184,7 +185,12 @@ class LookupsTest {
         replica.step(new Event.Received(trial, two.pong(), replica.nowMs));
 
         assertThat(replica.all(Effect.ReplicateFrom.class))
-                .containsExactly(new Effect.ReplicateFrom(two.id, "10.0.9.2", 7000, false));
+                .containsExactly(
+                        new Effect.ReplicateFrom(
+                                two.id,
+                                NodeAddress.of("10.0.9.2", 7000, 17_000)
+                                        .withHostname("two.example"),
+                                false));
     }
 
     /// A node that announces a name in place of an address introduces itself.

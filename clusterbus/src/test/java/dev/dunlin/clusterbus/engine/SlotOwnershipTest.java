@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.engine.SlotOwnership.Claim;
+import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.Update;
 import org.junit.jupiter.api.Test;
@@ -81,7 +82,10 @@ class SlotOwnershipTest {
         assertThat(harness.me().primary()).isEqualTo(EngineHarness.id(4));
         assertThat(harness.all(Effect.ReplicateFrom.class))
                 .containsExactly(
-                        new Effect.ReplicateFrom(EngineHarness.id(4), "10.0.0.4", 7000, false));
+                        new Effect.ReplicateFrom(
+                                EngineHarness.id(4),
+                                NodeAddress.of("10.0.0.4", 7000, 17_000),
+                                false));
         assertThat(harness.all(Effect.DropSlotKeys.class)).isEmpty();
         assertThat(harness.engine.view().lease().validAt(harness.nowMs)).isFalse();
     }
@@ -97,7 +101,10 @@ class SlotOwnershipTest {
 
         assertThat(harness.all(Effect.ReplicateFrom.class))
                 .containsExactly(
-                        new Effect.ReplicateFrom(EngineHarness.id(3), "10.0.0.3", 7000, true));
+                        new Effect.ReplicateFrom(
+                                EngineHarness.id(3),
+                                NodeAddress.of("10.0.0.3", 7000, 17_000),
+                                true));
     }
 
     @Test

@@ -388,7 +388,7 @@ public final class SimNode {
                 cluster.network.send(this, send.link(), send.message());
             }
             case Effect.PublishView(ClusterView published) -> view = published;
-            case Effect.ReplicateFrom(NodeId primary, String _, int _, boolean fullSync) ->
+            case Effect.ReplicateFrom(NodeId primary, var _, boolean fullSync) ->
                     replicateFrom(primary, fullSync);
             case Effect.PromoteSelf _ -> {
                 cluster.invariants.promoted(this);

@@ -24,7 +24,7 @@ class NodesConfFileTest {
 
     @Test
     void givenNoFile_whenLoaded_thenItIsANewNode() throws Exception {
-        try (var file = NodesConfFile.open(path())) {
+        try (var file = NodesConfFile.open(path(), false)) {
             assertThat(file.load()).isNull();
             Files.createFile(path());
             assertThat(file.load()).isNull();
@@ -33,30 +33,30 @@ class NodesConfFileTest {
 
     @Test
     void givenSavedState_whenLoadedAgain_thenItIsTheSame() throws Exception {
-        try (var file = NodesConfFile.open(path())) {
+        try (var file = NodesConfFile.open(path(), false)) {
             file.save(state(7), true);
             file.save(state(8), false);
         }
-        try (var file = NodesConfFile.open(path())) {
+        try (var file = NodesConfFile.open(path(), false)) {
             assertThat(file.load()).isEqualTo(state(8));
         }
     }
 
     @Test
     void givenFileInUse_whenOpenedAgain_thenItIsRefusedUntilClosed() throws Exception {
-        try (var file = NodesConfFile.open(path())) {
+        try (var file = NodesConfFile.open(path(), false)) {
             file.save(state(1), false);
-            assertThatThrownBy(() -> NodesConfFile.open(path()))
+            assertThatThrownBy(() -> NodesConfFile.open(path(), false))
                     .isInstanceOf(NodesConfException.class)
                     .hasMessageContaining("already used by a different node");
         }
-        NodesConfFile.open(path()).close();
+        NodesConfFile.open(path(), false).close();
     }
 
     @Test
     void givenBrokenFile_whenLoaded_thenTheErrorNamesFileAndLine() throws Exception {
         Files.writeString(path(), "\nnonsense\n");
-        try (var file = NodesConfFile.open(path())) {
+        try (var file = NodesConfFile.open(path(), false)) {
             assertThatThrownBy(file::load)
                     .isInstanceOf(NodesConfException.class)
                     .hasMessage(path() + ": line 2: a node has at least 8 fields, found 1");
@@ -67,7 +67,7 @@ class NodesConfFileTest {
     void givenDiskThatFailsAtAnyStep_whenSaving_thenTheFileIsOldOrNewButWhole() throws Exception {
         for (int step = 1; step <= 4; step++) {
             var disk = new FailingDisk();
-            try (var file = NodesConfFile.open(path(), disk)) {
+            try (var file = NodesConfFile.open(path(), false, disk)) {
                 file.save(state(1), true);
                 disk.failAt = disk.steps.size() + step;
 
@@ -85,7 +85,7 @@ class NodesConfFileTest {
     void givenFsync_whenSaving_thenContentIsForcedBeforeAndTheNameAfterTheRename()
             throws Exception {
         var disk = new FailingDisk();
-        try (var file = NodesConfFile.open(path(), disk)) {
+        try (var file = NodesConfFile.open(path(), false, disk)) {
             file.save(state(1), true);
             assertThat(disk.steps).containsExactly("write", "force", "rename", "forceDirectory");
             disk.steps.clear();
@@ -98,7 +98,7 @@ class NodesConfFileTest {
     @Test
     void givenAnUnsyncedState_whenThePowerIsCut_thenTheLastSyncedOneOrItselfIsThere()
             throws Exception {
-        try (var file = NodesConfFile.open(path())) {
+        try (var file = NodesConfFile.open(path(), false)) {
             file.save(state(1), true);
             file.save(state(2), false);
             file.save(state(3), true);
@@ -109,7 +109,7 @@ class NodesConfFileTest {
         for (int reached = 0; reached <= whole.length; reached++) {
             for (byte[] left : List.of(Arrays.copyOf(whole, reached), zerosFrom(whole, reached))) {
                 Files.write(path(), left);
-                try (var file = NodesConfFile.open(path())) {
+                try (var file = NodesConfFile.open(path(), false)) {
                     assertThat(file.load()).isEqualTo(state(reached == whole.length ? 5 : 3));
                 }
             }
@@ -124,17 +124,17 @@ class NodesConfFileTest {
 
     @Test
     void givenADeletedFile_whenLoaded_thenItIsANewNodeForGood() throws Exception {
-        try (var file = NodesConfFile.open(path())) {
+        try (var file = NodesConfFile.open(path(), false)) {
             file.save(state(1), true);
             file.save(state(2), false);
         }
         Files.delete(path());
-        try (var file = NodesConfFile.open(path())) {
+        try (var file = NodesConfFile.open(path(), false)) {
             assertThat(file.load()).isNull();
             file.save(state(7), false);
         }
         Files.write(path(), new byte[0]);
-        try (var file = NodesConfFile.open(path())) {
+        try (var file = NodesConfFile.open(path(), false)) {
             assertThat(file.load()).isNull();
         }
     }

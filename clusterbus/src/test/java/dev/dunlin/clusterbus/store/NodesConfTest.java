@@ -43,7 +43,7 @@ class NodesConfTest {
 
     @Test
     void givenFileOfRedis70_whenRead_thenEveryFieldIsThere() throws Exception {
-        PersistedState state = NodesConf.read(REDIS_70);
+        PersistedState state = NodesConf.read(REDIS_70, false);
 
         assertThat(state.currentEpoch()).isEqualTo(6);
         assertThat(state.lastVoteEpoch()).isEqualTo(5);
@@ -89,7 +89,7 @@ class NodesConfTest {
                         + C
                         + ",nodename=rack-1/a,client-ipv4=1.2.3.4 myself,primary - 0 0 3 connected\n";
 
-        PersistedNode myself = NodesConf.read(text).myself();
+        PersistedNode myself = NodesConf.read(text, false).myself();
 
         assertThat(myself.address())
                 .isEqualTo(new NodeAddress("10.0.0.1", 7000, 17_000, 7100, null));
@@ -103,8 +103,8 @@ class NodesConfTest {
                 A
                         + " 10.0.0.1:7000 myself,master - 0 0 9 connected\nvars currentEpoch 6 newName 3\n";
 
-        assertThat(NodesConf.read(text).currentEpoch()).isEqualTo(9);
-        assertThat(NodesConf.read(text).myself().address().busPort()).isEqualTo(17_000);
+        assertThat(NodesConf.read(text, false).currentEpoch()).isEqualTo(9);
+        assertThat(NodesConf.read(text, false).myself().address().busPort()).isEqualTo(17_000);
     }
 
     @Test
@@ -128,7 +128,7 @@ class NodesConfTest {
                                         slots(0, 99))),
                         List.of(new OpenSlot.Migrating(77, new NodeId(B))));
 
-        assertThat(NodesConf.write(state))
+        assertThat(NodesConf.write(state, false))
                 .isEqualTo(
                         A
                                 + " 127.0.0.1:7000@17000,,tls-port=0,shard-id="
@@ -145,7 +145,8 @@ class NodesConfTest {
                 random -> {
                     PersistedState state = randomState(random);
 
-                    assertThat(NodesConf.read(NodesConf.write(state))).isEqualTo(state);
+                    assertThat(NodesConf.read(NodesConf.write(state, false), false))
+                            .isEqualTo(state);
                 });
     }
 
@@ -154,7 +155,7 @@ class NodesConfTest {
         Seeds.forEach(
                 2_000,
                 random -> {
-                    var text = new StringBuilder(NodesConf.write(randomState(random)));
+                    var text = new StringBuilder(NodesConf.write(randomState(random), false));
                     for (int i = 1 + random.nextInt(3); i > 0; i--) {
                         int at = random.nextInt(text.length());
                         switch (random.nextInt(3)) {
@@ -164,7 +165,7 @@ class NodesConfTest {
                         }
                     }
                     try {
-                        assertThat(NodesConf.read(text.toString()).myself()).isNotNull();
+                        assertThat(NodesConf.read(text.toString(), false).myself()).isNotNull();
                     } catch (NodesConfException expected) {
                         assertThat(expected).hasMessageMatching("(?s)(line \\d+: |no line has ).+");
                     }
@@ -205,7 +206,7 @@ class NodesConfTest {
     void givenOneMistake_whenRead_thenTheErrorNamesLineAndMistake(String text, String error) {
         String file = expand(text).replace(';', '\n');
 
-        assertThatThrownBy(() -> NodesConf.read(file))
+        assertThatThrownBy(() -> NodesConf.read(file, false))
                 .isInstanceOf(NodesConfException.class)
                 .hasMessage(expand(error));
     }

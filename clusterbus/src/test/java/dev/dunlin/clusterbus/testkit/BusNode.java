@@ -9,6 +9,7 @@ import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.transport.BusTransport;
+import dev.dunlin.clusterbus.transport.LinkGuard;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,6 +35,8 @@ public final class BusNode implements AutoCloseable {
                         ports.get(1),
                         null,
                         0,
+                        false,
+                        LinkGuard.NONE,
                         engine);
         bus = ClusterBus.start(config, host, BusTransport.nio());
     }

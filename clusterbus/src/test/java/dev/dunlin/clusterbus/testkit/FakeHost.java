@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.testkit;
 import dev.dunlin.clusterbus.ClusterHost;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.PublishBody;
@@ -36,7 +37,7 @@ public final class FakeHost implements ClusterHost {
     public void viewChanged(ClusterView view) {}
 
     @Override
-    public void replicateFrom(NodeId primary, String ip, int port, boolean fullSync) {
+    public void replicateFrom(NodeId primary, NodeAddress address, boolean fullSync) {
         orders.add("replicateFrom " + primary);
     }
 

@@ -52,7 +52,7 @@ class BusLinkTest {
     @BeforeEach
     void openServer() throws IOException {
         var limits = new LinkLimits(SEND_BUFFER_BYTES, 3, 100_000);
-        network = new BusNetwork(loop, BusTransport.nio(), limits, stats, null);
+        network = new BusNetwork(loop, BusTransport.nio(), limits, stats, LinkGuard.NONE);
         network.nodeTimeoutMs(1000);
         server = BusServer.open(network, List.of(loopback(0)), this::accept);
     }

@@ -17,8 +17,6 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.util.NetUtil;
-import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +42,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
     private final ClientRegistry registry;
     private final CommandProcessor processor;
+    private final ClientSocket socket;
     private final Channel channel;
+    private final StrangerRoom strangers;
     private final Client client;
     private final RequestParser parser = new RequestParser();
 
@@ -71,14 +71,27 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     /// or because too many replies wait for the disk.
     private boolean withheld;
 
+    /// What [StrangerRoom] has counted for this client.
+    private long strangerBytes;
+
+    /// When the client last sent something, or was sent a reply.
+    private long activeAtMs;
+
     private boolean processing;
     private boolean closed;
 
     ClientConnection(
-            ClientRegistry registry, CommandProcessor processor, Channel channel, long nowMs) {
+            ClientRegistry registry,
+            CommandProcessor processor,
+            ClientSocket socket,
+            StrangerRoom strangers,
+            long nowMs) {
         this.registry = registry;
         this.processor = processor;
-        this.channel = channel;
+        this.socket = socket;
+        this.channel = socket.channel();
+        this.strangers = strangers;
+        this.activeAtMs = nowMs;
         this.replies = new OutgoingReplies(channel);
         this.client =
                 new Client(registry.nextId(), this, nowMs, !processor.requiresAuthentication());
@@ -97,6 +110,33 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         } else {
             read(received);
         }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        activeAtMs = processor.nowMs();
+        boolean stranger =
+                socket.isInHandshake()
+                        || (!client.authenticated() && processor.requiresAuthentication());
+        holdAsStranger(stranger && !closed ? client.memoryBytes() : 0);
+    }
+
+    private void holdAsStranger(long bytes) {
+        long before = strangerBytes;
+        strangerBytes = bytes;
+        if (bytes != before && !strangers.resize(channel, before, bytes)) {
+            close();
+        }
+    }
+
+    /// {@return for how long the client has neither sent nor taken anything; 0 while its replies wait for the node}
+    long idleMs() {
+        if (awaitsSending) {
+            return 0;
+        }
+        return Math.min(
+                processor.nowMs() - activeAtMs,
+                outputBufferBytes() > 0 ? takesNothingMs() : Long.MAX_VALUE);
     }
 
     /// Takes received bytes, and runs the requests in them as soon as possible.
@@ -151,6 +191,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     public void channelInactive(ChannelHandlerContext context) {
         processArrived();
         closed = true;
+        holdAsStranger(0);
         replies.drop();
         dropRest();
         registry.remove(client);
@@ -379,6 +420,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
             return false;
         }
         awaitsSending = false;
+        activeAtMs = processor.nowMs();
         vouchedAsPrimary = false;
         if (closed) {
             replies.drop();
@@ -541,17 +583,22 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
     @Override
     public String peerAddress() {
-        return text((InetSocketAddress) channel.remoteAddress());
+        return socket.peerAddress();
     }
 
     @Override
     public String localAddress() {
-        return text((InetSocketAddress) channel.localAddress());
+        return socket.localAddress();
     }
 
-    /// {@return `127.0.0.1:6379` or `[::1]:6379`}
-    private static String text(@Nullable InetSocketAddress address) {
-        return address == null ? "?:0" : NetUtil.toSocketAddressString(address);
+    @Override
+    public boolean usesTls() {
+        return socket.tls() != null;
+    }
+
+    @Override
+    public boolean usesUnixSocket() {
+        return socket.unixSocket() != null;
     }
 
     @Override
@@ -570,7 +617,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     @Override
     public long queryBufferFreeBytes() {
         ByteBuf waiting = rest;
-        return waiting == null ? 0 : waiting.capacity() - waiting.readableBytes();
+        return socket.encryptedBytes()
+                + (waiting == null ? 0 : waiting.capacity() - waiting.readableBytes());
     }
 
     @Override

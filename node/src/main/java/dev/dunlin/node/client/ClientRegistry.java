@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClientRegistry {
     private final Map<Long, Client> clients = new LinkedHashMap<>();
     private final Consumer<Client> gone;
+    private BiConsumer<Client, List<String>> onCertified = (client, names) -> {};
     private long lastId;
     private boolean closed;
 
@@ -31,6 +33,17 @@ public final class ClientRegistry {
     /// {@return the id of a client that is about to connect}
     public long nextId() {
         return ++lastId;
+    }
+
+    /// Sets who is told the names that `tls-auth-clients-user` finds in a client's certificate, before the client's first command.
+    public void onCertified(BiConsumer<Client, List<String>> listener) {
+        onCertified = listener;
+    }
+
+    void certified(Client client, List<String> names) {
+        if (!names.isEmpty()) {
+            onCertified.accept(client, names);
+        }
     }
 
     void add(Client client) {

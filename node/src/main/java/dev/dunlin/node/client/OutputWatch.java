@@ -16,16 +16,18 @@ final class OutputWatch {
     /// When the client went above its soft limit, as Unix time in milliseconds.
     private long overSoftSinceMs = BELOW;
 
-    private long lastTakenBytes = -1;
+    private long lastTakenBytes = Long.MIN_VALUE;
     private long takenSinceMs;
 
     /// {@return for how many milliseconds `takenBytes`, the total that the client has taken, has not
     /// changed} Counts from the first call with this total.
     long sameForMs(long takenBytes, long nowMs) {
-        if (takenBytes != lastTakenBytes) {
-            lastTakenBytes = takenBytes;
+        // With TLS the total seems to fall when more waits, because records are longer than their
+        // content.
+        if (takenBytes > lastTakenBytes) {
             takenSinceMs = nowMs;
         }
+        lastTakenBytes = takenBytes;
         return nowMs - takenSinceMs;
     }
 

@@ -3,11 +3,14 @@ package dev.dunlin.node.client;
 
 import dev.dunlin.node.command.KeyspaceStats;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.Listeners;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.ReceiveBuffers;
 import dev.dunlin.node.loop.Transport;
+import dev.dunlin.node.loop.UnixListener;
+import dev.dunlin.node.network.Network;
 import dev.dunlin.node.observe.ProcessStats;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -15,14 +18,16 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
-import java.util.Objects;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Listens for clients and gives each a [ClientConnection] on the node's loop.
+/// Listens for clients on the plain port, the TLS port and the Unix socket, and passes them to [Admission].
 ///
 /// Thread: the node's owner calls `bind` and `close`; connections are accepted on the loop.
 public final class RespServer implements AutoCloseable {
@@ -31,68 +36,114 @@ public final class RespServer implements AutoCloseable {
     /// Most bytes that one read takes. A batch of pipelined commands fits, and one connection cannot starve the others.
     private static final int READ_BYTES = 16 * 1024;
 
-    private static final byte[] TOO_MANY_CLIENTS =
-            "-ERR max number of clients reached\r\n"
-                    .getBytes(java.nio.charset.StandardCharsets.UTF_8);
-
     private final NodeLoop loop;
     private final Transport transport;
     private final Settings settings;
-    private final ClientRegistry registry;
-    private final CommandProcessor processor;
-    private final KeyspaceStats stats;
+    private final Admission admission;
     private final FileHandles handles;
-    private @Nullable Listeners listeners;
+    private final Listeners listeners;
+    private @Nullable UnixListener unix;
+    private volatile int port;
 
     public RespServer(
             NodeLoop loop,
             Transport transport,
             Settings settings,
+            Network network,
             ClientRegistry registry,
             CommandProcessor processor,
             KeyspaceStats stats) {
         this.loop = loop;
         this.transport = transport;
         this.settings = settings;
-        this.registry = registry;
-        this.processor = processor;
-        this.stats = stats;
+
         this.handles =
                 new FileHandles(ProcessStats.fileHandlesMax(), ProcessStats.fileHandlesOpen());
+        this.admission =
+                new Admission(loop, settings, network, registry, processor, stats, handles);
+        this.listeners =
+                new Listeners(
+                        bootstrap(this::accept)
+                                .channel(transport.serverChannel())
+                                .option(ChannelOption.SO_REUSEADDR, true)
+                                .childOption(ChannelOption.TCP_NODELAY, true));
     }
 
-    /// Opens the port on all addresses of `bind`. Clients can connect at once, so everything that they need must be ready before.
+    /// Opens the ports on all addresses of `bind`, and the Unix socket. Clients can connect at once, so everything that they need must be ready before.
     ///
     /// @throws IOException naming the address that could not be bound, or when there are too few file handles
     public void bind() throws IOException {
         limitClients();
-        var bootstrap =
-                new ServerBootstrap()
-                        .group(loop.eventLoop(), loop.eventLoop())
-                        .channel(transport.serverChannel())
-                        .option(ChannelOption.SO_BACKLOG, settings.get(Directives.TCP_BACKLOG))
-                        .option(ChannelOption.SO_REUSEADDR, true)
-                        .childOption(ChannelOption.TCP_NODELAY, true)
-                        .childOption(ChannelOption.SO_KEEPALIVE, true)
-                        // A client may close its sending side right
-                        // after its requests; they are still answered.
-                        .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                        .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                        .childOption(
-                                ChannelOption.RECVBUF_ALLOCATOR, new ReceiveBuffers(READ_BYTES))
-                        .childOption(
-                                ChannelOption.WRITE_BUFFER_WATER_MARK,
-                                new WriteBufferWaterMark(1 << 20, 4 << 20))
-                        .childHandler(
-                                new ChannelInitializer<>() {
-                                    @Override
-                                    protected void initChannel(Channel channel) {
-                                        accept(channel);
-                                    }
-                                });
-        listeners =
-                Listeners.open(
-                        bootstrap, settings.get(Directives.BIND), settings.get(Directives.PORT));
+        settings.onChange(() -> move("Failed to bind to specified addresses."), Directives.BIND);
+        settings.onChange(
+                () -> move("Unable to listen on this port. Check server logs."),
+                Directives.PORT,
+                NetworkDirectives.TLS_PORT);
+        listen();
+        Path file = NetworkDirectives.path(settings, NetworkDirectives.UNIX_SOCKET);
+        if (file != null) {
+            unix =
+                    UnixListener.open(
+                            bootstrap(channel -> admission.accept(channel, false, file)),
+                            transport,
+                            file,
+                            settings.get(NetworkDirectives.UNIX_SOCKET_PERM),
+                            settings.get(NetworkDirectives.UNIX_SOCKET_GROUP));
+        } else if (listeners.isEmpty()) {
+            throw new IOException(
+                    "configured to not listen anywhere: set port or tls-port with an address in bind, or unixsocket");
+        }
+    }
+
+    private void listen() throws IOException {
+        int plain = settings.get(Directives.PORT);
+        int tls = settings.get(NetworkDirectives.TLS_PORT);
+        if (plain != 0 && plain == tls) {
+            throw new IOException(
+                    "port and tls-port are both " + plain + "; set port 0 to serve only TLS");
+        }
+        boolean tlsCluster = settings.get(NetworkDirectives.TLS_CLUSTER);
+        if (settings.get(Directives.CLUSTER_ENABLED) && (tlsCluster ? tls : plain) == 0) {
+            throw new IOException(
+                    tlsCluster
+                            ? "tls-cluster needs a tls-port"
+                            : "a node of a cluster needs a port, or a tls-port with tls-cluster yes");
+        }
+        listeners.listen(
+                settings.get(Directives.BIND),
+                Stream.of(plain, tls).filter(each -> each != 0).toList());
+        port = NetworkDirectives.mainPort(settings);
+    }
+
+    /// CONFIG SET has changed an address or a port.
+    private void move(String refusal) {
+        try {
+            listen();
+        } catch (IOException e) {
+            LOG.warn("listening as before reason=\"{}\"", e.getMessage());
+            throw new IllegalArgumentException(refusal, e);
+        }
+    }
+
+    private ServerBootstrap bootstrap(Consumer<Channel> accepted) {
+        return new ServerBootstrap()
+                .group(loop.eventLoop(), loop.eventLoop())
+                .option(ChannelOption.SO_BACKLOG, settings.get(Directives.TCP_BACKLOG))
+                // A client may close its sending side right
+                // after its requests; they are still answered.
+                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+                .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+                .childOption(ChannelOption.RECVBUF_ALLOCATOR, new ReceiveBuffers(READ_BYTES))
+                .childOption(
+                        ChannelOption.WRITE_BUFFER_WATER_MARK,
+                        new WriteBufferWaterMark(1 << 20, 4 << 20))
+                .childHandler(
+                        new ChannelInitializer<>() {
+                            @Override
+                            protected void initChannel(Channel channel) {
+                                accepted.accept(channel);
+                            }
+                        });
     }
 
     /// Lowers `maxclients` to what the file handles allow.
@@ -126,39 +177,28 @@ public final class RespServer implements AutoCloseable {
                 Directives.MAX_CLIENTS);
     }
 
-    private boolean isFull(Channel channel) {
-        // The limit is read each time, because CONFIG SET can change it.
-        return registry.size() >= settings.get(Directives.MAX_CLIENTS)
-                || (channel instanceof UnixChannel unix && !handles.allows(unix.fd().intValue()));
-    }
-
     private void accept(Channel channel) {
-        if (registry.isClosed()) {
+        int reached = ((InetSocketAddress) channel.parent().localAddress()).getPort();
+        boolean encrypted = reached == settings.get(NetworkDirectives.TLS_PORT);
+        if (encrypted || reached == settings.get(Directives.PORT)) {
+            transport.keepAlive(channel, settings.get(NetworkDirectives.TCP_KEEPALIVE));
+            admission.accept(channel, encrypted, null);
+        } else {
+            // The port is being closed, and may have been the one that asks for certificates.
             channel.close();
-            return;
         }
-        if (isFull(channel)) {
-            stats.connectionsRejected++;
-            channel.writeAndFlush(io.netty.buffer.Unpooled.wrappedBuffer(TOO_MANY_CLIENTS))
-                    .addListener(io.netty.channel.ChannelFutureListener.CLOSE);
-            return;
-        }
-        stats.connectionsReceived++;
-        loop.turn();
-        var connection = new ClientConnection(registry, processor, channel, loop.nowMs());
-        registry.add(connection.client());
-        channel.pipeline().addLast(connection);
     }
 
-    /// {@return the port that was bound; the system has chosen it if the configured port is 0}
+    /// {@return the plain port, or else that for TLS; any thread}
     public int port() {
-        return Objects.requireNonNull(listeners).port();
+        return port;
     }
 
     @Override
     public void close() {
-        if (listeners != null) {
-            listeners.close();
+        listeners.close();
+        if (unix != null) {
+            unix.close();
         }
     }
 }

@@ -5,13 +5,14 @@ import dev.dunlin.clusterbus.BusConfig;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
-import dev.dunlin.node.loop.Listeners;
+import dev.dunlin.node.loop.Addresses;
+import dev.dunlin.node.network.Network;
+import java.io.IOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Turns the node's directives into the configuration of the cluster bus.
@@ -21,58 +22,68 @@ public final class BusSettings {
     /// Calls `onChange` whenever one of the directives about the cluster has changed.
     public static void watch(Settings settings, Runnable onChange) {
         settings.onChange(onChange, Directives.ofCluster().toArray(Setting<?>[]::new));
-        settings.onChange(onChange, Directives.REPL_PING_REPLICA_PERIOD);
+        settings.onChange(
+                onChange,
+                Directives.REPL_PING_REPLICA_PERIOD,
+                Directives.PORT,
+                NetworkDirectives.TLS_PORT,
+                NetworkDirectives.BIND_SOURCE_ADDR);
     }
 
     /// {@return the configuration for starting the bus}
     ///
-    /// @param port port for clients
     /// @param announcedIp the address that [AnnouncedIp] found
-    /// @throws UnknownHostException when an entry of `bind` has no address
-    public static BusConfig read(Settings settings, int port, String announcedIp)
-            throws UnknownHostException {
-        int busPort = settings.get(Directives.CLUSTER_PORT);
-        if (busPort == 0) {
-            busPort = port + NodeAddress.BUS_PORT_OFFSET;
+    /// @throws IOException when the bus has no address or no port
+    public static BusConfig read(Settings settings, Network network, String announcedIp)
+            throws IOException {
+        boolean tls = settings.get(NetworkDirectives.TLS_CLUSTER);
+        int busPort =
+                orElse(
+                        settings.get(Directives.CLUSTER_PORT),
+                        settings.get(tls ? NetworkDirectives.TLS_PORT : Directives.PORT)
+                                + NodeAddress.BUS_PORT_OFFSET);
+        if (!NodeAddress.validPort(busPort)) {
+            throw new IOException(
+                    "the cluster bus cannot have port " + busPort + "; set cluster-port");
+        }
+        List<InetAddress> addresses = Addresses.toListenOn(settings.get(Directives.BIND));
+        if (addresses.isEmpty()) {
+            throw new IOException("the cluster bus needs an address in bind");
         }
         return new BusConfig(
                 Path.of(settings.get(Directives.DIR))
                         .resolve(settings.get(Directives.CLUSTER_CONFIG_FILE)),
-                addresses(settings),
+                addresses,
                 busPort,
-                null,
-                0,
-                engine(settings, port, busPort, announcedIp));
+                network.source(),
+                settings.get(Directives.CLUSTER_LINK_SENDBUF_LIMIT),
+                tls,
+                network.busGuard(),
+                engine(settings, busPort, announcedIp));
     }
 
-    private static List<InetAddress> addresses(Settings settings) throws UnknownHostException {
-        List<InetAddress> addresses = new ArrayList<>();
-        for (String name : settings.get(Directives.BIND)) {
-            InetAddress address = InetAddress.getByName(Listeners.host(name));
-            // A socket for all IPv4 addresses may cover the port for IPv6 as well, so a second
-            // wildcard address is left out if it is optional (`-::*`).
-            boolean held = addresses.stream().anyMatch(InetAddress::isAnyLocalAddress);
-            if (!(name.startsWith("-") && address.isAnyLocalAddress() && held)) {
-                addresses.add(address);
-            }
-        }
-        return addresses;
+    private static int orElse(int port, int fallback) {
+        return port == 0 ? fallback : port;
     }
 
     /// {@return the configuration of the cluster's rules}
-    ///
-    /// @param port port for clients
-    public static EngineConfig engine(
-            Settings settings, int port, int busPort, String announcedIp) {
+    public static EngineConfig engine(Settings settings, int busPort, String announcedIp) {
         String hostname = settings.get(Directives.CLUSTER_ANNOUNCE_HOSTNAME);
-        int announcedPort = settings.get(Directives.CLUSTER_ANNOUNCE_PORT);
-        int announcedBusPort = settings.get(Directives.CLUSTER_ANNOUNCE_BUS_PORT);
+        int plain =
+                orElse(
+                        settings.get(Directives.CLUSTER_ANNOUNCE_PORT),
+                        settings.get(Directives.PORT));
+        int tls =
+                orElse(
+                        settings.get(Directives.CLUSTER_ANNOUNCE_TLS_PORT),
+                        settings.get(NetworkDirectives.TLS_PORT));
+        boolean tlsCluster = settings.get(NetworkDirectives.TLS_CLUSTER);
         var announced =
                 new NodeAddress(
                         announcedIp,
-                        announcedPort == 0 ? port : announcedPort,
-                        announcedBusPort == 0 ? busPort : announcedBusPort,
-                        0,
+                        tlsCluster ? tls : plain,
+                        orElse(settings.get(Directives.CLUSTER_ANNOUNCE_BUS_PORT), busPort),
+                        tlsCluster ? plain : tls,
                         hostname.isEmpty() ? null : hostname);
         EngineConfig defaults = EngineConfig.defaults(announced);
         String nodename = settings.get(Directives.CLUSTER_ANNOUNCE_HUMAN_NODENAME);

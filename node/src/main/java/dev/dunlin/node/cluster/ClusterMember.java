@@ -9,6 +9,7 @@ import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.SlotSet;
@@ -20,6 +21,7 @@ import dev.dunlin.node.resp.RespError;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +72,8 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     }
 
     private final Orders orders;
+    private final boolean tlsCluster;
+    private final BooleanSupplier tlsReplication;
     private final LongSupplier millisSinceLastTurn;
     private final ClusterBus bus;
     private final MessagesWaiting messages =
@@ -92,12 +96,15 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
 
     private ClusterMember(
             BusConfig config,
+            BooleanSupplier tlsReplication,
             BusTransport transport,
             Orders orders,
             SteadyClock clock,
             LongSupplier millisSinceLastTurn)
             throws IOException, NodesConfException {
         this.orders = orders;
+        this.tlsCluster = config.tls();
+        this.tlsReplication = tlsReplication;
         this.millisSinceLastTurn = millisSinceLastTurn;
         this.bus = ClusterBus.start(config, this, transport, clock);
         this.view = bus.view();
@@ -106,18 +113,21 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
 
     /// Starts the bus and joins the cluster. Must be called after the data set was loaded.
     ///
+    /// @param tlsReplication whether a replica connects to its primary's TLS port; called on the node's loop
     /// @param clock the clock of the node's loop
     /// @param millisSinceLastTurn tells how long ago the node's loop last finished a turn; called on the bus loop
     /// @throws NodesConfException when nodes.conf is broken or in use
     /// @throws IOException when it cannot be read or written, or the bus port is taken
     public static ClusterMember join(
             BusConfig config,
+            BooleanSupplier tlsReplication,
             BusTransport transport,
             Orders orders,
             SteadyClock clock,
             LongSupplier millisSinceLastTurn)
             throws IOException, NodesConfException {
-        return new ClusterMember(config, transport, orders, clock, millisSinceLastTurn);
+        return new ClusterMember(
+                config, tlsReplication, transport, orders, clock, millisSinceLastTurn);
     }
 
     /// {@return the cluster as this node sees it now}
@@ -154,6 +164,11 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         return options.endpointType();
     }
 
+    /// {@return which ports a client with or without TLS is told}
+    public ClientPorts portsFor(boolean tls) {
+        return new ClientPorts(tlsCluster, tls);
+    }
+
     /// Sets `cluster-preferred-endpoint-type`, `cluster-allow-reads-when-down` and `cluster-allow-pubsubshard-when-down`.
     public void configure(
             String preferredEndpointType, boolean readsWhenDown, boolean shardChannelsWhenDown) {
@@ -182,7 +197,8 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
             boolean migrate,
             boolean asking,
             boolean readOnly,
-            boolean channels) {
+            boolean channels,
+            boolean tls) {
         ClusterView now = view();
         boolean open = now.migrating().containsKey(slot) || now.importing().containsKey(slot);
         return SlotRouter.refusal(
@@ -197,7 +213,8 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
                         asking,
                         readOnly,
                         channels),
-                options);
+                options,
+                portsFor(tls));
     }
 
     /// {@return a number for the move that a slot of this node is in: if it is called off, the next one has another number}
@@ -206,8 +223,8 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     }
 
     /// {@return the error that sends a client to the node to which a slot of this node is being moved}
-    public RespError askAt(int slot, NodeView target) {
-        return SlotRouter.redirect("ASK", slot, target, options);
+    public RespError askAt(int slot, NodeView target, boolean tls) {
+        return SlotRouter.redirect("ASK", slot, target, options, portsFor(tls));
     }
 
     /// {@return whether this node may serve at this instant} A primary may do so only while it has a lease; see [WriteLeaseView].
@@ -248,8 +265,11 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     }
 
     @Override
-    public void replicateFrom(NodeId primary, String ip, int port, boolean fullSync) {
-        orders.submit(() -> orders.replicateFrom(primary, ip, port, fullSync));
+    public void replicateFrom(NodeId primary, NodeAddress address, boolean fullSync) {
+        orders.submit(() -> {
+            int port = portsFor(tlsReplication.getAsBoolean()).of(address).port();
+            orders.replicateFrom(primary, address.ip(), port, fullSync);
+        });
     }
 
     @Override

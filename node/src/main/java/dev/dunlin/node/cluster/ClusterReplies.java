@@ -7,6 +7,7 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.model.SlotRange;
+import dev.dunlin.clusterbus.transport.LinkStats;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,21 +40,21 @@ public final class ClusterReplies {
     private ClusterReplies() {}
 
     /// {@return CLUSTER NODES: a line per node}
-    public static String nodes(ClusterView view) {
+    public static String nodes(ClusterView view, ClientPorts ports) {
         var text = new StringBuilder();
         for (NodeView node : view.nodes().values()) {
-            text.append(nodeLine(view, node)).append('\n');
+            text.append(nodeLine(view, node, ports)).append('\n');
         }
         return text.toString();
     }
 
     /// {@return one line of CLUSTER NODES, without its line end}
-    public static String nodeLine(ClusterView view, NodeView node) {
+    public static String nodeLine(ClusterView view, NodeView node, ClientPorts ports) {
         var line = new StringBuilder();
         NodeId primary = node.primary();
         line.append(node.id())
                 .append(' ')
-                .append(node.address())
+                .append(ports.of(node.address()))
                 .append(' ')
                 .append(node.flags())
                 .append(' ')
@@ -88,7 +89,7 @@ public final class ClusterReplies {
     }
 
     /// {@return CLUSTER INFO}
-    public static String info(ClusterView view) {
+    public static String info(ClusterView view, LinkStats links) {
         var text = new StringBuilder();
         var health = view.health();
         line(text, "cluster_state", health.ok() ? "ok" : "fail");
@@ -123,7 +124,7 @@ public final class ClusterReplies {
             }
         }
         line(text, "cluster_stats_messages_received", received);
-        line(text, "total_cluster_links_buffer_limit_exceeded", 0);
+        line(text, "total_cluster_links_buffer_limit_exceeded", links.sendBufferExceeded());
         return text.toString();
     }
 
@@ -132,7 +133,8 @@ public final class ClusterReplies {
     }
 
     /// CLUSTER SLOTS: the nodes that serve each contiguous range.
-    public static void slots(ClusterView view, EndpointType endpoints, ReplyWriter reply) {
+    public static void slots(
+            ClusterView view, EndpointType endpoints, ClientPorts ports, ReplyWriter reply) {
         record Range(SlotRange slots, NodeView owner) {}
         List<Range> ranges = new ArrayList<>();
         for (NodeView node : view.nodes().values()) {
@@ -150,17 +152,18 @@ public final class ClusterReplies {
             reply.array(3 + replicas.size());
             reply.integer(range.slots.first());
             reply.integer(range.slots.last());
-            slotsNode(range.owner, endpoints, reply);
+            slotsNode(range.owner, endpoints, ports, reply);
             for (NodeView replica : replicas) {
-                slotsNode(replica, endpoints, reply);
+                slotsNode(replica, endpoints, ports, reply);
             }
         }
     }
 
-    private static void slotsNode(NodeView node, EndpointType endpoints, ReplyWriter reply) {
+    private static void slotsNode(
+            NodeView node, EndpointType endpoints, ClientPorts ports, ReplyWriter reply) {
         reply.array(4);
         endpoint(node, endpoints, reply);
-        reply.integer(node.address().port());
+        reply.integer(ports.of(node.address()).port());
         reply.bulk(node.id().toString());
         Map<String, String> metadata = new LinkedHashMap<>();
         if (endpoints != EndpointType.IP) {
@@ -186,7 +189,8 @@ public final class ClusterReplies {
     }
 
     /// CLUSTER SHARDS: a shard for each primary, or for each shard id where nodes announce one.
-    public static void shards(ClusterView view, EndpointType endpoints, ReplyWriter reply) {
+    public static void shards(
+            ClusterView view, EndpointType endpoints, ClientPorts ports, ReplyWriter reply) {
         Map<String, List<NodeView>> shards = new LinkedHashMap<>();
         for (NodeView node : view.nodes().values()) {
             if (!node.flags().isHandshake()) {
@@ -208,7 +212,7 @@ public final class ClusterReplies {
             reply.bulk("nodes");
             reply.array(members.size());
             for (NodeView member : members) {
-                shardsNode(member, endpoints, reply);
+                shardsNode(member, endpoints, ports, reply);
             }
         }
     }
@@ -225,16 +229,22 @@ public final class ClusterReplies {
                 : (primary == null ? node.id() : primary).toString();
     }
 
-    private static void shardsNode(NodeView node, EndpointType endpoints, ReplyWriter reply) {
+    private static void shardsNode(
+            NodeView node, EndpointType endpoints, ClientPorts ports, ReplyWriter reply) {
         String hostname = node.address().hostname();
         boolean named = hostname != null && !hostname.isEmpty();
-        boolean hasPort = node.address().port() != 0;
-        reply.map(6 + (named ? 1 : 0) + (hasPort ? 1 : 0));
+        int port = ports.plain(node.address());
+        int tlsPort = ports.tls(node.address());
+        reply.map(6 + (named ? 1 : 0) + (port != 0 ? 1 : 0) + (tlsPort != 0 ? 1 : 0));
         reply.bulk("id");
         reply.bulk(node.id().toString());
-        if (hasPort) {
+        if (port != 0) {
             reply.bulk("port");
-            reply.integer(node.address().port());
+            reply.integer(port);
+        }
+        if (tlsPort != 0) {
+            reply.bulk("tls-port");
+            reply.integer(tlsPort);
         }
         reply.bulk("ip");
         reply.bulk(node.address().ip());

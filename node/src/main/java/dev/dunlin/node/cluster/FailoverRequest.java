@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.loop.Transport;
 import dev.dunlin.node.resp.ReplyLines;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -59,14 +59,14 @@ public final class FailoverRequest extends SimpleChannelInboundHandler<ByteBuf> 
     /// @param onAnswer called once, on the loop, with null when the replica takes over, or else with the reason why it does not
     public static void send(
             NodeLoop loop,
-            Transport transport,
+            ChannelFactory<Channel> sockets,
             NodeView replica,
             List<String> credentials,
             Consumer<@Nullable String> onAnswer) {
         var request = new FailoverRequest(replica, credentials, onAnswer);
         new Bootstrap()
                 .group(loop.eventLoop())
-                .channel(transport.socketChannel())
+                .channelFactory(sockets)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, TIMEOUT_MS)
                 .handler(

@@ -136,7 +136,8 @@ public final class HandOver {
     private static long reached(NodeView node, Collection<ReplicaProgress> replicas) {
         for (ReplicaProgress replica : replicas) {
             if (replicas.size() == 1
-                    || (replica.port() == node.address().port()
+                    || ((replica.port() == node.address().port()
+                                    || replica.port() == node.address().secondaryPort())
                             && replica.ip().equals(node.address().ip()))) {
                 return replica.state() == ReplicaState.ONLINE
                                 || replica.state() == ReplicaState.AWAIT_ACK

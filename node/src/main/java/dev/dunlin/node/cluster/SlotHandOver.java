@@ -4,8 +4,9 @@ package dev.dunlin.node.cluster;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.loop.Transport;
 import dev.dunlin.node.replication.Replication;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,7 +26,7 @@ public final class SlotHandOver {
     }
 
     private final NodeLoop loop;
-    private final Transport transport;
+    private final ChannelFactory<Channel> sockets;
     private final Settings settings;
     private final Replication replication;
     private final Supplier<@Nullable ClusterMember> seat;
@@ -34,12 +35,12 @@ public final class SlotHandOver {
 
     public SlotHandOver(
             NodeLoop loop,
-            Transport transport,
+            ChannelFactory<Channel> sockets,
             Settings settings,
             Replication replication,
             Supplier<@Nullable ClusterMember> seat) {
         this.loop = loop;
-        this.transport = transport;
+        this.sockets = sockets;
         this.settings = settings;
         this.replication = replication;
         this.seat = seat;
@@ -90,7 +91,7 @@ public final class SlotHandOver {
         replication.leave(true);
         FailoverRequest.send(
                 loop,
-                transport,
+                sockets,
                 replica,
                 PeerCredentials.of(settings),
                 refusal -> {

@@ -43,7 +43,8 @@ final class SlotRouter {
     private SlotRouter() {}
 
     /// {@return the error for the client, or null when this node serves the command}
-    static @Nullable RespError refusal(ClusterView view, Question question, Options options) {
+    static @Nullable RespError refusal(
+            ClusterView view, Question question, Options options, ClientPorts ports) {
         int slot = question.slot;
         NodeView owner = view.ownerOf(slot);
         if (owner == null) {
@@ -74,7 +75,7 @@ final class SlotRouter {
             NodeView target = view.node(movingTo);
             return question.missing < question.keys || target == null
                     ? RespError.TRY_AGAIN
-                    : redirect("ASK", slot, target, options);
+                    : redirect("ASK", slot, target, options, ports);
         }
         if (comingFrom != null && question.asking) {
             return question.keys > 1 && question.missing > 0 ? RespError.TRY_AGAIN : null;
@@ -82,11 +83,12 @@ final class SlotRouter {
         if (ofMyPrimary && question.readOnly && !question.write) {
             return null;
         }
-        return mine ? null : redirect("MOVED", slot, owner, options);
+        return mine ? null : redirect("MOVED", slot, owner, options, ports);
     }
 
     /// {@return a `MOVED` or `ASK` redirect to `target`}
-    static RespError redirect(String kind, int slot, NodeView target, Options options) {
+    static RespError redirect(
+            String kind, int slot, NodeView target, Options options, ClientPorts ports) {
         return RespError.of(
                 kind
                         + " "
@@ -94,6 +96,6 @@ final class SlotRouter {
                         + " "
                         + options.endpointType.of(target)
                         + ":"
-                        + target.address().port());
+                        + ports.of(target.address()).port());
     }
 }

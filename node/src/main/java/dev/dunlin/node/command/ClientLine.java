@@ -90,6 +90,7 @@ public final class ClientLine {
         }
         flag(letters, client.transaction().watchedKeyChanged(), 'd');
         flag(letters, client.closeAfterReply(), 'c');
+        flag(letters, client.link().usesUnixSocket(), 'U');
         flag(letters, client.readOnly(), 'r');
         flag(letters, client.noEvict(), 'e');
         flag(letters, client.noTouch(), 'T');

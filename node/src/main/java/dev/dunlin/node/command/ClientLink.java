@@ -19,6 +19,10 @@ public interface ClientLink extends Subscriber.Outlet {
     /// {@return our own address as `ip:port`}
     String localAddress();
 
+    boolean usesTls();
+
+    boolean usesUnixSocket();
+
     /// {@return the socket's file descriptor, or -1 when the transport does not tell it}
     int descriptor();
 

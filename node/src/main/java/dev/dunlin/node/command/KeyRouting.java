@@ -111,7 +111,8 @@ public final class KeyRouting {
                 command.name().equals("migrate"),
                 client.asking() || command.has(Flag.ASKING),
                 client.readOnly() || command.has(Flag.PUBSUB),
-                channels);
+                channels,
+                client.sender().link().usesTls());
     }
 
     private static boolean usesOnly(Command command, Args args, SlotSet slots) {

@@ -26,6 +26,10 @@ public final class Monitors {
         return clients.isEmpty();
     }
 
+    public boolean has(Client client) {
+        return clients.contains(client);
+    }
+
     public void add(Client client) {
         clients.add(client);
     }

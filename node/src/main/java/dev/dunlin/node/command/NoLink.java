@@ -21,6 +21,16 @@ public class NoLink implements ClientLink {
     }
 
     @Override
+    public boolean usesTls() {
+        return false;
+    }
+
+    @Override
+    public boolean usesUnixSocket() {
+        return false;
+    }
+
+    @Override
     public int descriptor() {
         return -1;
     }

@@ -22,6 +22,18 @@ public record CommandLine(int nodes, Settings settings) {
     private static final int NODES_MAX = 1024;
     private static final String NODES = "--nodes";
 
+    /// The directives whose value is one higher for each further node.
+    private static final List<Setting<Integer>> PORTS =
+            List.of(
+                    Directives.PORT,
+                    NetworkDirectives.TLS_PORT,
+                    Directives.HTTP_PORT,
+                    Directives.CLUSTER_PORT,
+                    Directives.CLUSTER_ANNOUNCE_PORT,
+                    Directives.CLUSTER_ANNOUNCE_TLS_PORT,
+                    Directives.CLUSTER_ANNOUNCE_BUS_PORT,
+                    Directives.REPLICA_ANNOUNCE_PORT);
+
     /// Reads arguments, file and standard input.
     ///
     /// @throws ConfigException with the text to be shown
@@ -113,37 +125,40 @@ public record CommandLine(int nodes, Settings settings) {
         if (nodes == 1) {
             return List.of(settings);
         }
-        int first = settings.get(Directives.PORT);
-        boolean ownBusPort = settings.get(Directives.CLUSTER_PORT) != 0;
-        if (first == 0 || first + nodes - 1 > 65535) {
-            throw new ConfigException(
-                    "--nodes " + nodes + " needs as many ports from --port on, up to 65535");
+        int first = NetworkDirectives.mainPort(settings);
+        if (first == 0) {
+            throw tooFewPorts(Directives.PORT);
         }
         List<Settings> all = new ArrayList<>();
-        Path directory = Path.of(settings.get(Directives.DIR));
         for (int i = 0; i < nodes; i++) {
             Settings own = settings.copy();
-            own.set(Directives.PORT, first + i);
-            own.set(Directives.DIR, directory.resolve("node-" + (first + i)).toString());
-            if (ownBusPort) {
-                own.set(Directives.CLUSTER_PORT, settings.get(Directives.CLUSTER_PORT) + i);
+            for (Setting<Integer> port : PORTS) {
+                int base = settings.get(port);
+                if (base + i > 65535) {
+                    throw tooFewPorts(port);
+                }
+                own.set(port, base == 0 ? 0 : base + i);
             }
-            own.set(Directives.HTTP_PORT, next(settings.get(Directives.HTTP_PORT), i));
             own.set(
-                    Directives.CLUSTER_ANNOUNCE_PORT,
-                    next(settings.get(Directives.CLUSTER_ANNOUNCE_PORT), i));
-            own.set(
-                    Directives.CLUSTER_ANNOUNCE_BUS_PORT,
-                    next(settings.get(Directives.CLUSTER_ANNOUNCE_BUS_PORT), i));
-            own.set(
-                    Directives.REPLICA_ANNOUNCE_PORT,
-                    next(settings.get(Directives.REPLICA_ANNOUNCE_PORT), i));
+                    Directives.DIR,
+                    Path.of(settings.get(Directives.DIR), "node-" + (first + i)).toString());
+            NetworkDirectives.SHARED_FILES.forEach(file -> keepPath(own, file, ""));
+            keepPath(own, NetworkDirectives.UNIX_SOCKET, "." + (first + i));
             all.add(own);
         }
         return all;
     }
 
-    private static int next(int port, int by) {
-        return port == 0 ? 0 : port + by;
+    /// A relative path starts at the `dir` that was given, not at the node's own.
+    private void keepPath(Settings own, Setting<String> directive, String suffix) {
+        Path path = NetworkDirectives.path(settings, directive);
+        if (path != null) {
+            own.set(directive, path + suffix);
+        }
+    }
+
+    private ConfigException tooFewPorts(Setting<Integer> port) {
+        return new ConfigException(
+                "--nodes " + nodes + " needs as many ports from --" + port + " on, up to 65535");
     }
 }

@@ -27,12 +27,12 @@ public final class Directives {
     // spotless:off
     private static final Topic NETWORK = topic("Network");
 
-    public static final Setting<Integer> PORT = NETWORK.fixed("port", integer(0, 65535), 6379,
-            "port for clients");
-    public static final Setting<List<String>> BIND = NETWORK.fixed("bind", words(), List.of("*", "-::*"),
-            "addresses to listen on; a `-` in front allows an address to be missing");
+    public static final Setting<Integer> PORT = NETWORK.mutable("port", integer(0, 65535), 6379,
+            "port for clients without TLS; 0 for none");
+    public static final Setting<List<String>> BIND = NETWORK.mutable("bind", words(), List.of("*", "-::*"),
+            "addresses to listen on; a `-` in front allows an address to be missing. A change does not move the cluster bus or `http-port`");
     public static final Setting<Integer> HTTP_PORT = NETWORK.fixed("http-port", integer(0, 65535), 0,
-            "port that says over HTTP whether the node is alive and ready; 0 for none. Not in Redis");
+            "port for `/live`, `/ready` and `/metrics` over HTTP; 0 for none. Not in Redis");
     public static final Setting<Integer> TCP_BACKLOG = NETWORK.fixed("tcp-backlog", integer(0, MAX), 511,
             "connections that may wait to be accepted");
     public static final Setting<String> IO_TRANSPORT = NETWORK.fixed("io-transport", oneOf("auto", "io_uring", "epoll", "nio"), "auto",
@@ -242,7 +242,7 @@ public final class Directives {
     public static final Setting<Long> CLUSTER_NODE_TIMEOUT = CLUSTER.mutable("cluster-node-timeout", longInteger(0, Long.MAX_VALUE), 15000L,
             "milliseconds without an answer after which a node counts as failed");
     public static final Setting<Integer> CLUSTER_PORT = CLUSTER.fixed("cluster-port", integer(0, 65535), 0,
-            "port for other nodes; 0 for `port` + 10000");
+            "port for other nodes; 0 for `port` + 10000, or with `tls-cluster` for `tls-port` + 10000");
     public static final Setting<String> CLUSTER_ANNOUNCE_IP = CLUSTER.mutable("cluster-announce-ip", text(), "",
             "address or name that clients and nodes are told; empty for the one that they see");
     public static final Setting<String> CLUSTER_ANNOUNCE_HOSTNAME = CLUSTER.mutable("cluster-announce-hostname", text("host name", SpecialTypes::hostname), "",
@@ -251,8 +251,12 @@ public final class Directives {
             "name for people, which other nodes keep too");
     public static final Setting<Integer> CLUSTER_ANNOUNCE_PORT = CLUSTER.mutable("cluster-announce-port", integer(0, 65535), 0,
             "port that clients are told; 0 for `port`");
+    public static final Setting<Integer> CLUSTER_ANNOUNCE_TLS_PORT = CLUSTER.mutable("cluster-announce-tls-port", integer(0, 65535), 0,
+            "port that clients with TLS are told; 0 for `tls-port`");
     public static final Setting<Integer> CLUSTER_ANNOUNCE_BUS_PORT = CLUSTER.mutable("cluster-announce-bus-port", integer(0, 65535), 0,
             "port that nodes are told; 0 for `cluster-port`");
+    public static final Setting<Long> CLUSTER_LINK_SENDBUF_LIMIT = CLUSTER.mutable("cluster-link-sendbuf-limit", hugeMemory(), 0L,
+            "bytes that may wait on one link of the cluster bus before it is closed; 0 for 128 MiB");
     public static final Setting<String> CLUSTER_PREFERRED_ENDPOINT_TYPE = CLUSTER.mutable("cluster-preferred-endpoint-type", oneOf("ip", "hostname", "unknown-endpoint"), "ip",
             "what clients are sent to: the address, the name, or the address that they already use");
     public static final Setting<Boolean> CLUSTER_REQUIRE_FULL_COVERAGE = CLUSTER.mutable("cluster-require-full-coverage", yesNo(), true,

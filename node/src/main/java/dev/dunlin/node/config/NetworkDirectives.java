@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.config;
 
-import static dev.dunlin.node.config.SettingTypes.hugeMemory;
 import static dev.dunlin.node.config.SettingTypes.integer;
 import static dev.dunlin.node.config.SettingTypes.longInteger;
 import static dev.dunlin.node.config.SettingTypes.octal;
@@ -10,64 +9,136 @@ import static dev.dunlin.node.config.SettingTypes.secret;
 import static dev.dunlin.node.config.SettingTypes.text;
 import static dev.dunlin.node.config.SettingTypes.yesNo;
 
+import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Directives about sockets and TLS.
 public final class NetworkDirectives {
+    private static final int MAX = Integer.MAX_VALUE;
+
+    // spotless:off
+    private static final Topic SOCKETS = new Topic("Sockets");
+
+    public static final Setting<Boolean> PROTECTED_MODE = SOCKETS.mutable("protected-mode", yesNo(), true,
+            "while the user `default` needs no password, only clients on this machine are served");
+    public static final Setting<Integer> TIMEOUT = SOCKETS.mutable("timeout", integer(0, MAX), 0,
+            "seconds after which an idle client is disconnected; 0 for never");
+    public static final Setting<Integer> TCP_KEEPALIVE = SOCKETS.mutable("tcp-keepalive", integer(0, MAX), 300,
+            "seconds of silence after which the system checks whether a peer is still there; 0 for never");
+    public static final Setting<String> BIND_SOURCE_ADDR = SOCKETS.mutable("bind-source-addr", text(), "",
+            "address from which the node connects to others; empty for the one that the system chooses");
+    public static final Setting<String> UNIX_SOCKET = SOCKETS.fixed("unixsocket", text(), "",
+            "path of a Unix socket for clients; empty for none");
+    public static final Setting<Integer> UNIX_SOCKET_PERM = SOCKETS.fixed("unixsocketperm", octal(0777), 0,
+            "permissions of that socket; 0 for those that the umask gives");
+    public static final Setting<String> UNIX_SOCKET_GROUP = SOCKETS.fixed("unixsocketgroup", text(), "",
+            "group of that socket. As in Valkey");
+    public static final Setting<String> CLUSTER_BUS_SECRET_FILE = SOCKETS.mutable("cluster-bus-secret-file", text(), "",
+            "file with secrets, one on each line; another node must know one of them to use the cluster bus. Not in Redis");
+
+    private static final Topic TLS = new Topic("TLS");
+
+    public static final Setting<Integer> TLS_PORT = TLS.mutable("tls-port", integer(0, 65535), 0,
+            "port for clients with [TLS](tls.md); 0 for none");
+    public static final Setting<String> TLS_CERT_FILE = TLS.mutable("tls-cert-file", text(), "",
+            "the node's certificate, followed by those of intermediate authorities");
+    public static final Setting<String> TLS_KEY_FILE = TLS.mutable("tls-key-file", text(), "",
+            "the key of that certificate");
+    public static final Setting<String> TLS_KEY_FILE_PASS = TLS.mutable("tls-key-file-pass", secret(), "",
+            "the passphrase of that key");
+    public static final Setting<String> TLS_CLIENT_CERT_FILE = TLS.mutable("tls-client-cert-file", text(), "",
+            "certificate for connections that the node opens; empty for `tls-cert-file`");
+    public static final Setting<String> TLS_CLIENT_KEY_FILE = TLS.mutable("tls-client-key-file", text(), "",
+            "the key of that certificate");
+    public static final Setting<String> TLS_CLIENT_KEY_FILE_PASS = TLS.mutable("tls-client-key-file-pass", secret(), "",
+            "the passphrase of that key");
+    public static final Setting<String> TLS_CA_CERT_FILE = TLS.mutable("tls-ca-cert-file", text(), "",
+            "certificates of the authorities that vouch for clients and other nodes");
+    public static final Setting<String> TLS_CA_CERT_DIR = TLS.mutable("tls-ca-cert-dir", text(), "",
+            "directory with more of them");
+    public static final Setting<String> TLS_AUTH_CLIENTS = TLS.mutable("tls-auth-clients", oneOf("no", "yes", "optional"), "yes",
+            "whether clients must show a certificate; on the cluster bus, nodes always must");
+    public static final Setting<String> TLS_AUTH_CLIENTS_USER = TLS.mutable("tls-auth-clients-user", oneOf("cn", "uri", "off"), "off",
+            "the part of a client's certificate that names its user. As in Valkey");
+    public static final Setting<Boolean> TLS_REPLICATION = TLS.mutable("tls-replication", yesNo(), false,
+            "whether a replica connects to its primary with TLS");
+    public static final Setting<Boolean> TLS_CLUSTER = TLS.mutable("tls-cluster", yesNo(), false,
+            "whether the cluster bus, MIGRATE and moves of slots use TLS; in a cluster, a change needs a restart");
+    public static final Setting<Integer> TLS_AUTO_RELOAD_INTERVAL = TLS.mutable("tls-auto-reload-interval", integer(0, MAX), 0,
+            "seconds between checks for renewed certificates and keys; 0 for never. As in Valkey");
+    public static final Setting<String> TLS_PROTOCOLS = TLS.mutable("tls-protocols", text(), "",
+            "`TLSv1.2`, `TLSv1.3` or both; empty for both. Older versions are never offered");
+    public static final Setting<String> TLS_CIPHERS = TLS.mutable("tls-ciphers", text(), "",
+            "ciphers of TLS 1.2 in OpenSSL's notation, out of those with ECDHE and AES-GCM or ChaCha20");
+    public static final Setting<String> TLS_CIPHERSUITES = TLS.mutable("tls-ciphersuites", text(), "",
+            "cipher suites of TLS 1.3, separated by colons; leaving one out selects the JDK's slower engine");
+    public static final Setting<Boolean> TLS_PREFER_SERVER_CIPHERS = TLS.mutable("tls-prefer-server-ciphers", yesNo(), false,
+            "whether the order of `tls-ciphers` counts, and not the client's");
+    public static final Setting<Boolean> TLS_SESSION_CACHING = TLS.mutable("tls-session-caching", yesNo(), true,
+            "whether clients may resume sessions");
+    public static final Setting<Integer> TLS_SESSION_CACHE_SIZE = TLS.mutable("tls-session-cache-size", integer(0, MAX), 20480,
+            "sessions that are kept; 0 for 100,000");
+    public static final Setting<Integer> TLS_SESSION_CACHE_TIMEOUT = TLS.mutable("tls-session-cache-timeout", integer(0, MAX), 300,
+            "seconds for which a session may be resumed at most");
+    // spotless:on
+
+    /// The directives that name files which all nodes of a process share.
+    static final List<Setting<String>> SHARED_FILES =
+            List.of(
+                    TLS_CERT_FILE,
+                    TLS_KEY_FILE,
+                    TLS_CLIENT_CERT_FILE,
+                    TLS_CLIENT_KEY_FILE,
+                    TLS_CA_CERT_FILE,
+                    TLS_CA_CERT_DIR,
+                    CLUSTER_BUS_SECRET_FILE);
+
     private NetworkDirectives() {}
+
+    /// {@return the port by which a node is known: the plain one, or else that for TLS}
+    public static int mainPort(Settings settings) {
+        int plain = settings.get(Directives.PORT);
+        return plain != 0 ? plain : settings.get(TLS_PORT);
+    }
+
+    /// {@return the file that a directive names, or null} As in Redis, a relative path starts at `dir`.
+    public static @Nullable Path path(Settings settings, Setting<String> directive) {
+        String name = settings.get(directive);
+        return name.isEmpty()
+                ? null
+                : Path.of(settings.get(Directives.DIR)).toAbsolutePath().normalize().resolve(name);
+    }
+
+    /// {@return the directives about TLS}
+    public static Setting<?>[] ofTls() {
+        return TLS.settings().toArray(Setting<?>[]::new);
+    }
 
     /// {@return those that a node obeys, by topic}
     static List<Topic> topics() {
-        return List.of();
+        return List.of(SOCKETS, TLS);
     }
 
     // spotless:off
     /// {@return those that are only accepted, by the reason why they change nothing}
     static List<Topic> reasons() {
-        var plain = new Topic("connections are plain TCP over the addresses of `bind`");
-        plain.mutable("protected-mode", yesNo(), true);
-        plain.mutable("bind-source-addr", text(), "");
-        plain.mutable("timeout", integer(0, Integer.MAX_VALUE), 0);
-        plain.mutable("tcp-keepalive", integer(0, Integer.MAX_VALUE), 300);
-        plain.fixed("unixsocket", text(), "");
-        plain.fixed("unixsocketperm", octal(0777), 0);
-        plain.fixed("socket-mark-id", longInteger(0, 0xFFFF_FFFFL), 0L);
-        plain.fixed("unixsocketgroup", text(), "");
+        var plain = new Topic("a node uses ordinary TCP: no Multipath TCP, no RDMA, and no marks on sockets");
+        plain.fixed("socket-mark-id", SpecialTypes.only(longInteger(0, 0xFFFF_FFFFL), 0L, "a node cannot mark its sockets; let the firewall match its user or cgroup"), 0L);
         plain.fixed("mptcp", yesNo(), false);
         plain.fixed("repl-mptcp", yesNo(), false);
         plain.mutable("rdma-bind", text(), "");
         plain.mutable("rdma-port", integer(0, 65535), 0);
-        plain.fixed("rdma-rx-size", integer(0, Integer.MAX_VALUE), 1 << 20);
-        plain.fixed("rdma-completion-vector", integer(-1, Integer.MAX_VALUE), -1);
-        plain.mutable("cluster-announce-client-tls-port", integer(0, 65535), 0);
-        plain.mutable("cluster-announce-tls-port", integer(0, 65535), 0);
-        plain.mutable("tls-port", integer(0, 65535), 0);
-        plain.mutable("tls-auth-clients", oneOf("no", "yes", "optional"), "yes");
-        plain.mutable("tls-auth-clients-user", oneOf("CN", "URI", "off"), "off");
-        plain.mutable("tls-auto-reload-interval", integer(0, Integer.MAX_VALUE), 0);
-        plain.mutable("tls-ca-cert-dir", text(), "");
-        plain.mutable("tls-ca-cert-file", text(), "");
-        plain.mutable("tls-cert-file", text(), "");
-        plain.mutable("tls-ciphers", text(), "");
-        plain.mutable("tls-ciphersuites", text(), "");
-        plain.mutable("tls-client-cert-file", text(), "");
-        plain.mutable("tls-client-key-file", text(), "");
-        plain.mutable("tls-client-key-file-pass", secret(), "");
-        plain.mutable("tls-cluster", yesNo(), false);
-        plain.mutable("tls-dh-params-file", text(), "");
-        plain.mutable("tls-key-file", text(), "");
-        plain.mutable("tls-key-file-pass", secret(), "");
-        plain.mutable("tls-prefer-server-ciphers", yesNo(), false);
-        plain.mutable("tls-protocols", text(), "");
-        plain.mutable("tls-replication", yesNo(), false);
-        plain.mutable("tls-session-cache-size", integer(0, Integer.MAX_VALUE), 20480);
-        plain.mutable("tls-session-cache-timeout", integer(0, Integer.MAX_VALUE), 300);
-        plain.mutable("tls-session-caching", yesNo(), true);
+        plain.fixed("rdma-rx-size", integer(0, MAX), 1 << 20);
+        plain.fixed("rdma-completion-vector", integer(-1, MAX), -1);
 
-        var bus = new Topic("every link of the cluster bus has a limit of its own");
-        bus.mutable("cluster-link-sendbuf-limit", hugeMemory(), 0L);
+        var curves = new Topic("TLS agrees on keys with elliptic curves, which need no parameters");
+        curves.mutable("tls-dh-params-file", text(), "");
 
-        return List.of(plain, bus);
+        var announced = new Topic("clients and nodes are told the same TLS port: `cluster-announce-tls-port`");
+        announced.mutable("cluster-announce-client-tls-port", integer(0, 65535), 0);
+
+        return List.of(plain, curves, announced);
     }
     // spotless:on
 }

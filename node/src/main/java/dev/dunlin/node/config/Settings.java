@@ -172,10 +172,19 @@ public final class Settings {
                     hook.run();
                 } catch (IllegalArgumentException refused) {
                     restore(before);
-                    called.forEach(Runnable::run);
+                    called.forEach(each -> runAgain(each, refused));
                     throw new RefusedException(change, refused);
                 }
             }
+        }
+    }
+
+    /// A hook may refuse the old values too, if they name a file that has gone bad since. It then keeps what it has.
+    private static void runAgain(Runnable hook, IllegalArgumentException refused) {
+        try {
+            hook.run();
+        } catch (IllegalArgumentException again) {
+            refused.addSuppressed(again);
         }
     }
 

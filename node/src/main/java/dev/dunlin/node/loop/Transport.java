@@ -1,23 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.loop;
 
+import dev.dunlin.clusterbus.transport.BusTransport;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ReflectiveChannelFactory;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.ServerSocketChannel;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.uring.IoUring;
+import io.netty.channel.uring.IoUringChannelOption;
 import io.netty.channel.uring.IoUringIoHandler;
+import io.netty.channel.uring.IoUringServerDomainSocketChannel;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Path;
 import java.util.function.Supplier;
 
 /// How sockets are driven: with io_uring where it is allowed, else with epoll, else with the JDK's selector.
@@ -111,8 +122,41 @@ public enum Transport {
         return new SocketLoop.Group(threadName, handlers.get());
     }
 
-    public Class<? extends Channel> socketChannel() {
-        return socketChannel;
+    /// Has the system probe a TCP connection that was silent for `seconds`, and end it after as long again, as Redis does.
+    ///
+    /// @param seconds 0 for never
+    public void keepAlive(Channel channel, int seconds) {
+        if (seconds > 0) {
+            BusTransport.KeepAlive options =
+                    switch (this) {
+                        case IO_URING ->
+                                new BusTransport.KeepAlive(
+                                        IoUringChannelOption.TCP_KEEPIDLE,
+                                        IoUringChannelOption.TCP_KEEPINTVL,
+                                        IoUringChannelOption.TCP_KEEPCNT);
+                        case EPOLL ->
+                                new BusTransport.KeepAlive(
+                                        EpollChannelOption.TCP_KEEPIDLE,
+                                        EpollChannelOption.TCP_KEEPINTVL,
+                                        EpollChannelOption.TCP_KEEPCNT);
+                        case NIO -> BusTransport.nio().keepAlive();
+                    };
+            options.set(channel, seconds);
+        }
+    }
+
+    Class<? extends ServerChannel> unixServerChannel() {
+        return switch (this) {
+            case IO_URING -> IoUringServerDomainSocketChannel.class;
+            case EPOLL -> EpollServerDomainSocketChannel.class;
+            case NIO -> NioServerDomainSocketChannel.class;
+        };
+    }
+
+    SocketAddress unixAddress(Path file) {
+        return this == NIO
+                ? UnixDomainSocketAddress.of(file)
+                : new DomainSocketAddress(file.toString());
     }
 
     public Class<? extends ServerSocketChannel> serverChannel() {

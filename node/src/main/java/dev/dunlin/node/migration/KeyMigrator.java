@@ -7,12 +7,12 @@ import dev.dunlin.node.command.KeyName;
 import dev.dunlin.node.command.MigrateRequest;
 import dev.dunlin.node.command.Migrator;
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.loop.Transport;
 import dev.dunlin.node.resp.ReplyLines;
 import dev.dunlin.node.resp.RespError;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -49,15 +49,15 @@ public final class KeyMigrator implements Migrator {
     }
 
     private final NodeLoop loop;
-    private final Transport transport;
+    private final ChannelFactory<Channel> sockets;
     private final Arrivals arrivals;
     private final Set<KeyName> underWay = new HashSet<>();
     private final Set<Transfer> transfers = new LinkedHashSet<>();
     private final IdleLinks links = new IdleLinks();
 
-    public KeyMigrator(NodeLoop loop, Transport transport, Arrivals arrivals) {
+    public KeyMigrator(NodeLoop loop, ChannelFactory<Channel> sockets, Arrivals arrivals) {
         this.loop = loop;
-        this.transport = transport;
+        this.sockets = sockets;
         this.arrivals = arrivals;
     }
 
@@ -88,7 +88,7 @@ public final class KeyMigrator implements Migrator {
     private void connect(Transfer transfer, MigrateRequest request) {
         new Bootstrap()
                 .group(loop.eventLoop())
-                .channel(transport.socketChannel())
+                .channelFactory(sockets)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(
                         ChannelOption.CONNECT_TIMEOUT_MILLIS,

@@ -12,8 +12,9 @@ import dev.dunlin.node.command.WriteLog;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.loop.Transport;
 import dev.dunlin.node.replication.Replication;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -35,7 +36,7 @@ public final class SlotMoves implements SlotMigrations {
     /// @param retryHeld runs the commands that waited for slots
     public SlotMoves(
             NodeLoop loop,
-            Transport transport,
+            ChannelFactory<Channel> sockets,
             Settings settings,
             CommandContext context,
             WriteLog writeLog,
@@ -57,7 +58,7 @@ public final class SlotMoves implements SlotMigrations {
                         this::slotsInUse);
         senders =
                 new SlotSenders(
-                        loop, transport, settings, context, cluster, log, oldCopies, retryHeld,
+                        loop, sockets, settings, context, cluster, log, oldCopies, retryHeld,
                         random);
         receivers =
                 new SlotReceivers(

@@ -12,9 +12,10 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.KeyName;
 import dev.dunlin.node.command.KeyPayload;
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.loop.Transport;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -90,15 +91,13 @@ final class SlotSender implements TargetLink.Listener {
         return record.target();
     }
 
-    void start(Transport transport, ClusterView view) {
+    void start(ChannelFactory<Channel> sockets, ClusterView view) {
         rules.connecting(clockMs.getAsLong());
         NodeView node = view.node(target());
         if (node == null) {
             rules.notConnected("target node not found");
         } else {
-            link =
-                    TargetLink.open(
-                            loop, transport, node.address().ip(), node.address().port(), this);
+            link = TargetLink.open(loop, sockets, node.address().ip(), node.address().port(), this);
         }
         progress();
     }

@@ -18,7 +18,8 @@ import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.loop.Transport;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -34,7 +35,7 @@ final class SlotSenders implements KeyChanges {
     private static final int RUNNING_MAX = 4;
 
     private final NodeLoop loop;
-    private final Transport transport;
+    private final ChannelFactory<Channel> sockets;
     private final Settings settings;
     private final CommandContext context;
     private final ClusterSide cluster;
@@ -50,7 +51,7 @@ final class SlotSenders implements KeyChanges {
     /// @param retryHeld runs the commands that waited for slots
     SlotSenders(
             NodeLoop loop,
-            Transport transport,
+            ChannelFactory<Channel> sockets,
             Settings settings,
             CommandContext context,
             ClusterSide cluster,
@@ -59,7 +60,7 @@ final class SlotSenders implements KeyChanges {
             Runnable retryHeld,
             RandomGenerator random) {
         this.loop = loop;
-        this.transport = transport;
+        this.sockets = sockets;
         this.settings = settings;
         this.context = context;
         this.cluster = cluster;
@@ -117,7 +118,7 @@ final class SlotSenders implements KeyChanges {
             running.add(next);
             // From now on a successor of this node must ask who has the slots.
             oldCopies.add(next.slots());
-            next.start(transport, cluster.view());
+            next.start(sockets, cluster.view());
         }
     }
 

@@ -2,11 +2,11 @@
 package dev.dunlin.node.migration;
 
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.loop.Transport;
 import dev.dunlin.node.resp.ReplyLines;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -53,11 +53,15 @@ final class TargetLink extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     static TargetLink open(
-            NodeLoop loop, Transport transport, String host, int port, Listener listener) {
+            NodeLoop loop,
+            ChannelFactory<Channel> sockets,
+            String host,
+            int port,
+            Listener listener) {
         var link = new TargetLink(loop, listener);
         new Bootstrap()
                 .group(loop.eventLoop())
-                .channel(transport.socketChannel())
+                .channelFactory(sockets)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
                 .handler(

@@ -258,7 +258,6 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
                         .group(loop)
                         .channelFactory(channels)
                         .option(ChannelOption.TCP_NODELAY, true)
-                        .option(ChannelOption.SO_KEEPALIVE, true)
                         .option(
                                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
                                 (int) Math.min(config.timeoutMs(), Integer.MAX_VALUE))

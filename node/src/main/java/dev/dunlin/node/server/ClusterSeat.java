@@ -9,8 +9,10 @@ import dev.dunlin.node.cluster.AnnouncedIp;
 import dev.dunlin.node.cluster.BusSettings;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.network.Network;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,7 @@ final class ClusterSeat implements AutoCloseable {
 
     private final NodeLoop loop;
     private final Settings settings;
+    private final Network network;
     private final NodeGuards guards;
     private final ClusterOrders orders;
     private final Executor background;
@@ -38,11 +41,13 @@ final class ClusterSeat implements AutoCloseable {
     ClusterSeat(
             NodeLoop loop,
             Settings settings,
+            Network network,
             NodeGuards guards,
             ClusterOrders orders,
             Executor background) {
         this.loop = loop;
         this.settings = settings;
+        this.network = network;
         this.guards = guards;
         this.orders = orders;
         this.background = background;
@@ -54,14 +59,18 @@ final class ClusterSeat implements AutoCloseable {
     }
 
     /// Starts the bus.
-    ///
-    /// @param port that clients connect to
-    void take(int port) throws IOException, NodesConfException {
+    void take() throws IOException, NodesConfException {
         String name = settings.get(Directives.CLUSTER_ANNOUNCE_IP);
         String ip = AnnouncedIp.ofSystem().find(name);
-        BusConfig config = BusSettings.read(settings, port, ip);
+        BusConfig config = BusSettings.read(settings, network, ip);
         ClusterMember joined =
-                ClusterMember.join(config, BusTransport.nio(), orders, loop.clock(), loop::idleMs);
+                ClusterMember.join(
+                        config,
+                        () -> settings.get(NetworkDirectives.TLS_REPLICATION),
+                        BusTransport.nio(),
+                        orders,
+                        loop.clock(),
+                        loop::idleMs);
         loop.submit(() -> {
             member = joined;
             announced = name;
@@ -71,17 +80,19 @@ final class ClusterSeat implements AutoCloseable {
             orders.join(joined);
             loop.watchPauses(config.engine().leaseMs(), joined::wasFrozen);
             orders.report();
-            BusSettings.watch(settings, () -> configure(joined, port, config.busPort()));
+            BusSettings.watch(settings, () -> configure(joined, config.busPort()));
         });
     }
 
     /// CONFIG SET has changed something that the cluster's rules depend on.
-    private void configure(ClusterMember joined, int port, int busPort) {
-        lookUpIfNew(() -> configure(joined, port, busPort));
-        EngineConfig changed = BusSettings.engine(settings, port, busPort, announcedIp);
+    private void configure(ClusterMember joined, int busPort) {
+        lookUpIfNew(() -> configure(joined, busPort));
+        EngineConfig changed = BusSettings.engine(settings, busPort, announcedIp);
         configureRouting(joined);
         loop.watchPauses(changed.leaseMs(), joined::wasFrozen);
         joined.bus().configure(changed);
+        joined.bus().bindSource(network.source());
+        joined.bus().linkSendBufferBytes(settings.get(Directives.CLUSTER_LINK_SENDBUF_LIMIT));
     }
 
     /// Looks up a new name in the background, because the loop must not wait for it. Until then the

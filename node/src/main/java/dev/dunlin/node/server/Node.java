@@ -9,6 +9,7 @@ import dev.dunlin.node.client.ClientRegistry;
 import dev.dunlin.node.client.CommandProcessor;
 import dev.dunlin.node.client.HeldClients;
 import dev.dunlin.node.client.HotSettings;
+import dev.dunlin.node.client.IdleClients;
 import dev.dunlin.node.client.RespServer;
 import dev.dunlin.node.client.TurnReplies;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -30,6 +31,7 @@ import dev.dunlin.node.command.Shutdown;
 import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.health.HttpPort;
@@ -45,6 +47,7 @@ import dev.dunlin.node.migration.ArrivedKeys;
 import dev.dunlin.node.migration.ClusterSide;
 import dev.dunlin.node.migration.KeyMigrator;
 import dev.dunlin.node.migration.SlotMoves;
+import dev.dunlin.node.network.Network;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.observe.ProcessStats;
 import dev.dunlin.node.offheap.Allocator;
@@ -78,6 +81,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -111,6 +115,7 @@ public final class Node implements AutoCloseable, NodeServices {
     private final EventLoopGroup group;
     private final ExecutorService background;
     private final NodeLoop loop;
+    private final Network network;
     private final Keyspace keyspace;
     private final KeyspaceStats stats = new KeyspaceStats();
     private final Observation observation;
@@ -155,7 +160,7 @@ public final class Node implements AutoCloseable, NodeServices {
         this.stop = stop;
         hotSettings = new HotSettings(settings);
         Transport transport = Transport.choose(settings.get(Directives.IO_TRANSPORT));
-        group = transport.singleThread("node-" + settings.get(Directives.PORT));
+        group = transport.singleThread("node-" + NetworkDirectives.mainPort(settings));
         loop = new NodeLoop(group.next(), wallClock);
         background = loop.newBackground();
         clustered = settings.get(Directives.CLUSTER_ENABLED);
@@ -177,6 +182,13 @@ public final class Node implements AutoCloseable, NodeServices {
                 Directives.TRACKING_TABLE_MAX_KEYS);
         context = CommandContext.create(keyspace, this);
         clients = new ClientRegistry(this::clientGone);
+        network =
+                new Network(
+                        loop,
+                        transport,
+                        settings,
+                        () -> settings.get(Directives.REQUIRE_PASS).isEmpty(),
+                        background);
         guards = new NodeGuards(hotSettings, new State());
         var log =
                 new ReplicationLog(ReplicationLog.CHUNK_BYTES, replicationConfig().backlogBytes());
@@ -204,7 +216,7 @@ public final class Node implements AutoCloseable, NodeServices {
                         log,
                         dataSet,
                         loop.eventLoop(),
-                        transport.channelFactory(),
+                        network::toPrimary,
                         random);
         settings.onChange(
                 () -> replication.configure(replicationConfig()), ReplicationSettings.ALL);
@@ -216,11 +228,11 @@ public final class Node implements AutoCloseable, NodeServices {
                         this::mayChangeByItself,
                         replication::endOfTurn,
                         this::retryHeld);
-        migrator = new KeyMigrator(loop, transport, arrivedKeys);
+        migrator = new KeyMigrator(loop, network::toPeer, arrivedKeys);
         slotMoves =
                 new SlotMoves(
                         loop,
-                        transport,
+                        network::toPeer,
                         settings,
                         context,
                         writeLog,
@@ -268,7 +280,7 @@ public final class Node implements AutoCloseable, NodeServices {
                         dataSet::flush,
                         this::retryHeld,
                         stop);
-        seat = new ClusterSeat(loop, settings, guards, clusterOrders, background);
+        seat = new ClusterSeat(loop, settings, network, guards, clusterOrders, background);
         appendOnly =
                 new AppendOnlyFile(
                         loop,
@@ -345,7 +357,7 @@ public final class Node implements AutoCloseable, NodeServices {
                         background,
                         context::values,
                         clientMemory::ranOut,
-                        settings.get(Directives.PORT));
+                        NetworkDirectives.mainPort(settings));
         shutdown =
                 new NodeShutdown(
                         loop,
@@ -355,9 +367,10 @@ public final class Node implements AutoCloseable, NodeServices {
                         replication,
                         persistence,
                         appendOnly,
-                        new SlotHandOver(loop, transport, settings, replication, seat::member),
+                        new SlotHandOver(
+                                loop, network::toPeer, settings, replication, seat::member),
                         () -> shutDown.complete(true));
-        server = new RespServer(loop, transport, settings, clients, processor, stats);
+        server = new RespServer(loop, transport, settings, network, clients, processor, stats);
         server.bind();
         health = new NodeHealth(loop::idleMs);
         http = Endpoints.open(transport, loop, context, health);
@@ -403,7 +416,7 @@ public final class Node implements AutoCloseable, NodeServices {
     private void takePlace(Optional<SnapshotCut> cut) throws IOException, NodesConfException {
         if (clustered) {
             clusterOrders.restoring(cut);
-            seat.take(server.port());
+            seat.take();
             loop.submit(this::started);
         } else {
             loop.submit(() -> {
@@ -472,6 +485,7 @@ public final class Node implements AutoCloseable, NodeServices {
 
     /// What has to be done at each tick, in this order.
     private Duties duties() {
+        var idleClients = new IdleClients(settings, clients, context.monitors());
         return new Duties()
                 .add("observation", this::observe)
                 .add("replication", () -> replication.tick(loop.nowMs()))
@@ -485,6 +499,8 @@ public final class Node implements AutoCloseable, NodeServices {
                 .add("held commands", this::retryHeld)
                 .add("blocked clients", () -> runner.checkBlocked(loop.unixMs()))
                 .add("slow readers", this::dropSlowReaders)
+                .add("idle clients", () -> idleClients.tick(loop.nowMs()))
+                .add("certificates and secrets", network::tick)
                 .add("eviction", memoryLimit::tick)
                 .add("defragmentation", defragmentation::tick)
                 .add("clients' memory", clientMemory::tick)
@@ -630,7 +646,12 @@ public final class Node implements AutoCloseable, NodeServices {
         defragmentation.purge();
     }
 
-    /// {@return the port that was bound}
+    /// {@return the certificates that the node shows; none without TLS; any thread}
+    public List<X509Certificate> certificates() {
+        return network.certificates();
+    }
+
+    /// {@return the plain port, or else that for TLS}
     @Override
     public int port() {
         return server.port();

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import dev.dunlin.node.config.BufferLimits;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.replication.LogReaderLimit;
@@ -26,7 +27,10 @@ public final class ReplicationSettings {
         Directives.MASTER_USER,
         Directives.MASTER_AUTH,
         Directives.REPLICA_ANNOUNCE_IP,
-        Directives.REPLICA_ANNOUNCE_PORT
+        Directives.REPLICA_ANNOUNCE_PORT,
+        Directives.PORT,
+        NetworkDirectives.TLS_PORT,
+        NetworkDirectives.TLS_REPLICATION
     };
 
     private ReplicationSettings() {}
@@ -48,8 +52,16 @@ public final class ReplicationSettings {
                         BufferShares.ofProcess()),
                 some(settings.get(Directives.MASTER_USER)),
                 some(settings.get(Directives.MASTER_AUTH)),
-                announcedPort == 0 ? settings.get(Directives.PORT) : announcedPort,
+                announcedPort == 0 ? listeningPort(settings) : announcedPort,
                 some(settings.get(Directives.REPLICA_ANNOUNCE_IP)));
+    }
+
+    /// {@return the port at which the primary could replicate from this node}
+    private static int listeningPort(Settings settings) {
+        int tls = settings.get(NetworkDirectives.TLS_PORT);
+        return tls != 0 && settings.get(NetworkDirectives.TLS_REPLICATION)
+                ? tls
+                : settings.get(Directives.PORT);
     }
 
     /// {@return how far a replica may fall behind: as far as `client-output-buffer-limit replica` allows, but never further

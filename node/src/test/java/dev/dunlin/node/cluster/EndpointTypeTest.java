@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /// Where clients are sent when redirects prefer hostnames.
 class EndpointTypeTest {
+    private static final ClientPorts PLAIN = new ClientPorts(false, false);
     private static final int SLOT_OF_THE_THIRD = 16_000;
 
     private static ClusterView view(EngineConfig config) {
@@ -28,13 +29,15 @@ class EndpointTypeTest {
                             "ASK",
                             SLOT_OF_THE_THIRD,
                             Objects.requireNonNull(view.ownerOf(SLOT_OF_THE_THIRD)),
-                            options)
+                            options,
+                            PLAIN)
                     .toString();
         }
         var question =
                 new SlotRouter.Question(
                         SLOT_OF_THE_THIRD, true, 1, 0, false, false, false, false, false);
-        return Objects.requireNonNull(SlotRouter.refusal(view, question, options)).toString();
+        return Objects.requireNonNull(SlotRouter.refusal(view, question, options, PLAIN))
+                .toString();
     }
 
     private static String reply(BiConsumer<EndpointType, ReplyWriter> command) {
@@ -55,10 +58,10 @@ class EndpointTypeTest {
 
         assertThat(redirect(view, false)).isEqualTo("MOVED 16000 10.0.0.3:7000");
         assertThat(redirect(view, true)).isEqualTo("ASK 16000 10.0.0.3:7000");
-        assertThat(reply((type, writer) -> ClusterReplies.slots(view, type, writer)))
+        assertThat(reply((type, writer) -> ClusterReplies.slots(view, type, PLAIN, writer)))
                 .contains("*4\r\n$8\r\n10.0.0.3\r\n:7000")
                 .doesNotContain("?");
-        assertThat(reply((type, writer) -> ClusterReplies.shards(view, type, writer)))
+        assertThat(reply((type, writer) -> ClusterReplies.shards(view, type, PLAIN, writer)))
                 .contains("$8\r\nendpoint\r\n$8\r\n10.0.0.3")
                 .doesNotContain("?");
     }
@@ -68,7 +71,7 @@ class EndpointTypeTest {
         ClusterView view = view(SimCluster.configWithNames(false));
 
         assertThat(redirect(view, false)).isEqualTo("MOVED 16000 node-2.sim:7000");
-        assertThat(reply((type, writer) -> ClusterReplies.slots(view, type, writer)))
+        assertThat(reply((type, writer) -> ClusterReplies.slots(view, type, PLAIN, writer)))
                 .contains("*4\r\n$10\r\nnode-2.sim\r\n:7000");
     }
 }

@@ -15,6 +15,7 @@ import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ class FailoverRequestTest {
         var answer = new CompletableFuture<String>();
         FailoverRequest.send(
                 loop,
-                Transport.NIO,
+                NioSocketChannel::new,
                 replica,
                 List.of(credentials),
                 refusal -> answer.complete(refusal == null ? "accepted" : refusal));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
@@ -57,7 +58,7 @@ class ConnectionDifferentialTest {
             known = new KnownDifferences(peer);
         }
         var settings = new Settings();
-        settings.set(Directives.PORT, 0);
+        settings.set(Directives.PORT, Ports.free());
         settings.set(Directives.BIND, List.of("127.0.0.1"));
         settings.set(Directives.DIR, folder.toString());
         // Without save points, like the other server.

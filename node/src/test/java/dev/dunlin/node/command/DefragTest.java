@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
@@ -30,7 +31,7 @@ class DefragTest {
     @BeforeEach
     void start() throws Exception {
         var settings = new Settings();
-        settings.set(Directives.PORT, 0);
+        settings.set(Directives.PORT, Ports.free());
         settings.set(Directives.BIND, List.of("127.0.0.1"));
         settings.set(Directives.DIR, folder.toString());
         settings.set(Directives.ACTIVE_DEFRAG, false);

@@ -4,6 +4,7 @@ package dev.dunlin.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
@@ -39,7 +40,7 @@ final class NodeAndRedis implements AutoCloseable {
                 ReferenceServer.start(
                         folder, "--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0");
         var settings = new Settings();
-        settings.set(Directives.PORT, 0);
+        settings.set(Directives.PORT, Ports.free());
         settings.set(Directives.BIND, List.of("127.0.0.1"));
         settings.set(Directives.IO_TRANSPORT, "nio");
         settings.set(Directives.ENABLE_DEBUG_COMMAND, "yes");

@@ -12,16 +12,23 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import javax.net.SocketFactory;
 
 /// A client that can break the rules of the protocol: it sends any bytes, and returns replies as they are on the wire.
 public final class RawConnection implements AutoCloseable {
     private static final int TIMEOUT_MS = 20_000;
 
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final InputStream in;
 
     public RawConnection(int port) {
+        this(port, SocketFactory.getDefault());
+    }
+
+    /// @param sockets makes the socket, which may be one with TLS
+    public RawConnection(int port, SocketFactory sockets) {
         try {
+            socket = sockets.createSocket();
             socket.connect(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MS);
             socket.setSoTimeout(TIMEOUT_MS);

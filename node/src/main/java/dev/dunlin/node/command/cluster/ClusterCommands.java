@@ -18,6 +18,7 @@ import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotRange;
+import dev.dunlin.node.cluster.ClientPorts;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.cluster.ClusterReplies;
 import dev.dunlin.node.command.Args;
@@ -308,11 +309,15 @@ public final class ClusterCommands {
     }
 
     private static void info(CommandContext ctx, Args args, ReplyWriter reply) {
-        verbatim(reply, ClusterReplies.info(member(ctx).view()));
+        verbatim(reply, ClusterReplies.info(member(ctx).view(), member(ctx).bus().linkStats()));
     }
 
     private static void nodes(CommandContext ctx, Args args, ReplyWriter reply) {
-        verbatim(reply, ClusterReplies.nodes(member(ctx).view()));
+        verbatim(reply, ClusterReplies.nodes(member(ctx).view(), ports(ctx)));
+    }
+
+    private static ClientPorts ports(CommandContext ctx) {
+        return member(ctx).portsFor(ctx.client().sender().link().usesTls());
     }
 
     private static void verbatim(ReplyWriter reply, String text) {
@@ -370,7 +375,7 @@ public final class ClusterCommands {
         }
         List<NodeView> replicas = ClusterReplies.replicasOf(view, node.id());
         reply.array(replicas.size());
-        replicas.forEach(replica -> reply.bulk(ClusterReplies.nodeLine(view, replica)));
+        replicas.forEach(replica -> reply.bulk(ClusterReplies.nodeLine(view, replica, ports(ctx))));
     }
 
     private static void replicate(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -431,10 +436,10 @@ public final class ClusterCommands {
     }
 
     private static void shards(CommandContext ctx, Args args, ReplyWriter reply) {
-        ClusterReplies.shards(member(ctx).view(), member(ctx).endpointType(), reply);
+        ClusterReplies.shards(member(ctx).view(), member(ctx).endpointType(), ports(ctx), reply);
     }
 
     private static void slots(CommandContext ctx, Args args, ReplyWriter reply) {
-        ClusterReplies.slots(member(ctx).view(), member(ctx).endpointType(), reply);
+        ClusterReplies.slots(member(ctx).view(), member(ctx).endpointType(), ports(ctx), reply);
     }
 }

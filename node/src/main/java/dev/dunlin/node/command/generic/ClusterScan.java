@@ -37,8 +37,10 @@ final class ClusterScan {
     private final ClusterView view;
     private final Database database;
     private final String me;
+    private final boolean tls;
 
-    private ClusterScan(ClusterMember member, Database database, String runId) {
+    private ClusterScan(ClusterMember member, Database database, String runId, boolean tls) {
+        this.tls = tls;
         this.member = member;
         this.view = member.view();
         this.database = database;
@@ -52,7 +54,12 @@ final class ClusterScan {
         }
         ScanOptions options = ScanOptions.parse(args, 2, true);
         var found = new FoundKeys();
-        var scan = new ClusterScan(member, ctx.database(), ctx.services().observation().runId());
+        var scan =
+                new ClusterScan(
+                        member,
+                        ctx.database(),
+                        ctx.services().observation().runId(),
+                        ctx.client().link().usesTls());
         ClusterCursor next = scan.next(args, options, found);
         found.keep(ctx, options);
         reply.array(2);
@@ -95,7 +102,7 @@ final class ClusterScan {
         String move = moveOf(slot);
         boolean sameMove = cursor.source().equals(me) && cursor.move().equals(move);
         if (sameMove && cursor.reader() != null && target != null) {
-            throw new CommandException(member.askAt(slot, target));
+            throw new CommandException(member.askAt(slot, target, tls));
         }
         // A position that was reached while keys left says nothing about keys that have come back.
         boolean valid = cursor.reader() != null || cursor.move().isEmpty() || sameMove;

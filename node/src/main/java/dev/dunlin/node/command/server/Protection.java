@@ -18,6 +18,9 @@ final class Protection {
     }
 
     private static boolean isLocal(String address) {
-        return address.startsWith("127.") || address.startsWith("[::1]:");
+        // The address of a client of the Unix socket is its path.
+        return address.startsWith("/")
+                || address.startsWith("127.")
+                || address.startsWith("[::1]:");
     }
 }

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.transport;
+
+import io.netty.channel.Channel;
+import java.net.SocketAddress;
+
+/// Decides who may be at the other end of a link. Thread: called on the bus loop.
+@FunctionalInterface
+public interface LinkGuard {
+    /// Lets everybody in.
+    LinkGuard NONE = (channel, inbound) -> {};
+
+    /// Adds handlers to the empty pipeline of a new link. They must let no frame pass in either direction before they trust the peer.
+    ///
+    /// @param inbound whether the peer has opened the connection
+    void protect(Channel channel, boolean inbound);
+
+    /// {@return whether a connection from this address is looked at at all}
+    default boolean admits(SocketAddress peer) {
+        return true;
+    }
+}

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.client;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.dunlin.node.command.KeyspaceStats;
+import dev.dunlin.node.config.BufferShares;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.NetworkDirectives;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.loop.Addresses;
+import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.network.Network;
+import dev.dunlin.node.network.TlsHandler;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.unix.UnixChannel;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether a new connection becomes a client, and tells the others why not.
+///
+/// Thread: owned by the node's loop.
+final class Admission {
+    private static final String TOO_MANY_CLIENTS = "-ERR max number of clients reached\r\n";
+
+    /// As Redis 7.2 has it.
+    private static final String PROTECTED =
+            """
+            -DENIED Redis is running in protected mode because protected mode is enabled and no password is set for the default user. \
+            In this mode connections are only accepted from the loopback interface. If you want to connect from external computers to \
+            Redis you may adopt one of the following solutions: 1) Just disable protected mode sending the command 'CONFIG SET \
+            protected-mode no' from the loopback interface by connecting to Redis from the same host the server is running, however MAKE \
+            SURE Redis is not publicly accessible from internet if you do so. Use CONFIG REWRITE to make this change permanent. 2) \
+            Alternatively you can just disable the protected mode by editing the Redis configuration file, and setting the protected mode \
+            option to 'no', and then restarting the server. 3) If you started the server manually just for testing, restart it with the \
+            '--protected-mode no' option. 4) Set up an authentication password for the default user. NOTE: You only need to do one of the \
+            above things in order for the server to start accepting connections from the outside.\r
+            """;
+
+    /// A refusal over TLS needs a handshake first, and takes one of the spare file handles until then.
+    private static final int TLS_REFUSALS_MAX = 8;
+
+    private final NodeLoop loop;
+    private final Settings settings;
+    private final Network network;
+    private final ClientRegistry registry;
+    private final CommandProcessor processor;
+    private final KeyspaceStats stats;
+    private final FileHandles handles;
+    private final StrangerRoom strangers = new StrangerRoom(BufferShares.ofProcess().clientBytes());
+    private int tlsRefusals;
+
+    Admission(
+            NodeLoop loop,
+            Settings settings,
+            Network network,
+            ClientRegistry registry,
+            CommandProcessor processor,
+            KeyspaceStats stats,
+            FileHandles handles) {
+        this.loop = loop;
+        this.settings = settings;
+        this.network = network;
+        this.registry = registry;
+        this.processor = processor;
+        this.stats = stats;
+        this.handles = handles;
+    }
+
+    /// @param unixSocket the file through which it has come; null for TCP
+    void accept(Channel channel, boolean encrypted, @Nullable Path unixSocket) {
+        if (registry.isClosed()) {
+            channel.close();
+        } else if (unixSocket == null
+                && network.isProtected()
+                && !Addresses.isLocal(channel.remoteAddress())) {
+            refuse(channel, encrypted, PROTECTED);
+        } else if (isFull(channel)) {
+            refuse(channel, encrypted, TOO_MANY_CLIENTS);
+        } else {
+            stats.connectionsReceived++;
+            loop.turn();
+            TlsHandler tls = encrypted ? network.acceptTls(channel) : null;
+            var connection =
+                    new ClientConnection(
+                            registry,
+                            processor,
+                            new ClientSocket(channel, tls, unixSocket),
+                            strangers,
+                            loop.nowMs());
+            registry.add(connection.client());
+            channel.pipeline().addLast(connection);
+            if (tls != null) {
+                tls.handshakeFuture()
+                        .addListener(handshake -> {
+                            if (handshake.isSuccess()) {
+                                registry.certified(
+                                        connection.client(),
+                                        tls.peerNames(
+                                                settings.get(
+                                                        NetworkDirectives.TLS_AUTH_CLIENTS_USER)));
+                            }
+                        });
+            }
+        }
+    }
+
+    private boolean isFull(Channel channel) {
+        // The limit is read each time, because CONFIG SET can change it.
+        return registry.size() >= settings.get(Directives.MAX_CLIENTS)
+                || (channel instanceof UnixChannel unix && !handles.allows(unix.fd().intValue()));
+    }
+
+    private void refuse(Channel channel, boolean encrypted, String error) {
+        stats.connectionsRejected++;
+        if (encrypted) {
+            if (tlsRefusals == TLS_REFUSALS_MAX) {
+                channel.close();
+                return;
+            }
+            tlsRefusals++;
+            channel.closeFuture().addListener(_ -> tlsRefusals--);
+            channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
+            network.acceptTls(channel);
+        }
+        channel.pipeline()
+                .addLast(
+                        new ChannelInboundHandlerAdapter() {
+                            @Override
+                            public void exceptionCaught(
+                                    ChannelHandlerContext context, Throwable cause) {
+                                context.close();
+                            }
+                        });
+        channel.writeAndFlush(Unpooled.copiedBuffer(error, US_ASCII))
+                .addListener(ChannelFutureListener.CLOSE);
+    }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.client;
+
+import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.Monitors;
+import dev.dunlin.node.config.NetworkDirectives;
+import dev.dunlin.node.config.Settings;
+import java.util.List;
+
+/// Disconnects clients that have done nothing for `timeout` seconds. As in Redis, those that wait for the node stay: replicas, subscribers, monitors and blocked clients.
+///
+/// Thread: owned by the node's loop.
+public final class IdleClients {
+    private static final long LOOK_INTERVAL_MS = 1000;
+
+    private final Settings settings;
+    private final ClientRegistry registry;
+    private final Monitors monitors;
+    private long lookedAtMs;
+
+    public IdleClients(Settings settings, ClientRegistry registry, Monitors monitors) {
+        this.settings = settings;
+        this.registry = registry;
+        this.monitors = monitors;
+    }
+
+    public void tick(long nowMs) {
+        long timeoutMs = settings.get(NetworkDirectives.TIMEOUT) * 1000L;
+        long sinceLookMs = nowMs - lookedAtMs;
+        if (timeoutMs == 0 || sinceLookMs < LOOK_INTERVAL_MS) {
+            return;
+        }
+        lookedAtMs = nowMs;
+        if (sinceLookMs > 2 * LOOK_INTERVAL_MS) {
+            // The loop was held up, and has yet to read what clients have sent meanwhile.
+            return;
+        }
+        for (Client client : List.copyOf(registry.all())) {
+            if (client.link() instanceof ClientConnection connection
+                    && !mayBeIdle(client)
+                    && connection.idleMs() > timeoutMs) {
+                connection.close();
+            }
+        }
+    }
+
+    private boolean mayBeIdle(Client client) {
+        return client.replica()
+                || client.isSubscribed()
+                || client.blocked() != null
+                || monitors.has(client);
+    }
+}

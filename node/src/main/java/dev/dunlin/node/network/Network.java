@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.network;
+
+import dev.dunlin.clusterbus.transport.LinkGuard;
+import dev.dunlin.node.config.NetworkDirectives;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.loop.Addresses;
+import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.loop.Transport;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.ssl.ClientAuth;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Sets up each new connection of a node as the directives say at that moment.
+///
+/// Thread: owned by the node's loop, unless a method says otherwise.
+public final class Network {
+    private final Transport transport;
+    private final Settings settings;
+    private final BooleanSupplier needsNoPassword;
+    private final NodeTls tls;
+    private final BusGuard bus;
+    private volatile @Nullable InetAddress source;
+
+    /// @param needsNoPassword whether anybody may be the user `default`
+    /// @throws IOException when certificates, secrets or the source address cannot be used
+    public Network(
+            NodeLoop loop,
+            Transport transport,
+            Settings settings,
+            BooleanSupplier needsNoPassword,
+            Executor background)
+            throws IOException {
+        this.transport = transport;
+        this.settings = settings;
+        this.needsNoPassword = needsNoPassword;
+        this.tls = new NodeTls(loop, settings, background);
+        this.bus = new BusGuard(loop, settings, tls, background);
+        bus.tick(isProtected());
+        findSource();
+        settings.onChange(this::changeSource, NetworkDirectives.BIND_SOURCE_ADDR);
+    }
+
+    private void findSource() throws IOException {
+        String name = settings.get(NetworkDirectives.BIND_SOURCE_ADDR);
+        source = name.isEmpty() ? null : Addresses.own("bind-source-addr", name);
+    }
+
+    private void changeSource() {
+        try {
+            findSource();
+        } catch (IOException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /// Looks for renewed certificates and secrets when that is due.
+    public void tick() {
+        tls.tick();
+        bus.tick(isProtected());
+    }
+
+    /// {@return whether only clients on this machine are served}
+    public boolean isProtected() {
+        return settings.get(NetworkDirectives.PROTECTED_MODE) && needsNoPassword.getAsBoolean();
+    }
+
+    /// Adds TLS to the connection of a client.
+    public TlsHandler acceptTls(Channel channel) {
+        return tls.accept(
+                channel,
+                switch (settings.get(NetworkDirectives.TLS_AUTH_CLIENTS)) {
+                    case "no" -> ClientAuth.NONE;
+                    case "optional" -> ClientAuth.OPTIONAL;
+                    default -> ClientAuth.REQUIRE;
+                });
+    }
+
+    /// {@return a socket for a replica to reach its primary}
+    public Channel toPrimary() {
+        return outgoing(settings.get(NetworkDirectives.TLS_REPLICATION));
+    }
+
+    /// {@return a socket for sending keys, slots or a command to another node}
+    public Channel toPeer() {
+        return outgoing(settings.get(NetworkDirectives.TLS_CLUSTER));
+    }
+
+    private Channel outgoing(boolean encrypted) {
+        Channel channel = transport.channelFactory().newChannel();
+        transport.keepAlive(channel, settings.get(NetworkDirectives.TCP_KEEPALIVE));
+        InetAddress from = source;
+        if (from != null) {
+            channel.pipeline()
+                    .addLast(
+                            new ChannelOutboundHandlerAdapter() {
+                                @Override
+                                public void connect(
+                                        ChannelHandlerContext context,
+                                        SocketAddress peer,
+                                        SocketAddress any,
+                                        ChannelPromise promise) {
+                                    context.connect(peer, new InetSocketAddress(from, 0), promise);
+                                }
+                            });
+        }
+        if (encrypted) {
+            tls.connect(channel);
+        }
+        return channel;
+    }
+
+    /// {@return what protects the links of the cluster bus; any thread}
+    public LinkGuard busGuard() {
+        return bus;
+    }
+
+    /// {@return the address of `bind-source-addr`, or null; any thread}
+    public @Nullable InetAddress source() {
+        return source;
+    }
+
+    /// {@return the certificate that the node shows as a server, then the one that it shows as a client if that is another; any thread}
+    public List<X509Certificate> certificates() {
+        return tls.certificates();
+    }
+}

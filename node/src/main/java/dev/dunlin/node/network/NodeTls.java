@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.network;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.dunlin.clusterbus.transport.RareWarning;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.NetworkDirectives;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.loop.NodeLoop;
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.ClientAuth;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The certificates that a node uses now. CONFIG SET and `tls-auto-reload-interval` renew them.
+///
+/// Thread: owned by the node's loop; the bus loop may call [#accept] and [#connect] too.
+final class NodeTls {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
+
+    private final Settings settings;
+    private final Watched<TlsContexts> contexts;
+    private final RareWarning failures = new RareWarning("TLS connection failed");
+
+    /// Whether the node is in a cluster whose bus uses TLS. That is decided at the start.
+    private final boolean onBus;
+
+    NodeTls(NodeLoop loop, Settings settings, Executor background) throws IOException {
+        this.settings = settings;
+        this.contexts = new Watched<>("certificates", loop, background);
+        this.onBus = isWantedOnBus();
+        try {
+            load();
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        settings.onChange(this::change, NetworkDirectives.ofTls());
+    }
+
+    private boolean isWantedOnBus() {
+        return settings.get(Directives.CLUSTER_ENABLED)
+                && settings.get(NetworkDirectives.TLS_CLUSTER);
+    }
+
+    boolean isOnBus() {
+        return onBus;
+    }
+
+    private void load() throws IOException {
+        if (TlsOptions.areNeeded(settings)) {
+            var options = TlsOptions.read(settings);
+            contexts.watch(() -> TlsContexts.load(options, contexts.current()));
+            LOG.info("TLS configured {}", contexts.current());
+        } else {
+            contexts.clear();
+        }
+    }
+
+    private void change() {
+        if (onBus != isWantedOnBus()) {
+            throw new IllegalArgumentException(
+                    "a node of a cluster needs a restart to change tls-cluster");
+        }
+        try {
+            load();
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.warn("TLS stays as it was reason=\"{}\"", e.getMessage());
+            throw new IllegalArgumentException(
+                    "Unable to update TLS configuration. Check server logs.", e);
+        }
+    }
+
+    void tick() {
+        contexts.tick(settings.get(NetworkDirectives.TLS_AUTO_RELOAD_INTERVAL) * 1000L);
+    }
+
+    TlsHandler accept(Channel channel, ClientAuth auth) {
+        return TlsHandler.addTo(
+                channel,
+                requireNonNull(contexts.current()).accepting(channel.alloc(), auth),
+                failures);
+    }
+
+    void connect(Channel channel) {
+        TlsHandler.addTo(
+                channel, requireNonNull(contexts.current()).connecting(channel.alloc()), failures);
+    }
+
+    List<X509Certificate> certificates() {
+        TlsContexts now = contexts.current();
+        return now == null ? List.of() : now.certificates();
+    }
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import dev.dunlin.clusterbus.testkit.Authority;
+import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.node.config.CommandLine;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.NetworkDirectives;
+import dev.dunlin.node.config.Settings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+
+/// Nodes and redis-servers that have a plain port and a TLS port, with certificates of one authority.
+final class TlsServers implements AutoCloseable {
+    final Authority authority;
+    final Authority.Issued server;
+    final Authority.Issued client;
+    final SSLContext context;
+
+    private final Path directory;
+    private final ArrayDeque<Runnable> ends = new ArrayDeque<>();
+
+    /// A server of either kind.
+    record Server(int port, int tlsPort, SSLContext context, Path home, Runnable end) {
+        RawConnection connect() {
+            return new RawConnection(tlsPort, context.getSocketFactory());
+        }
+
+        String ask(Object... words) {
+            try (var connection = connect()) {
+                return connection.call(Programs.words(words));
+            }
+        }
+
+        String askPlain(Object... words) {
+            try (var connection = new RawConnection(port)) {
+                return connection.call(Programs.words(words));
+            }
+        }
+
+        void await(String part, Object... words) {
+            try (var connection = connect()) {
+                TestNodes.await(
+                        part + " in " + List.of(words),
+                        60,
+                        () -> connection.call(Programs.words(words)).contains(part));
+            }
+        }
+    }
+
+    TlsServers(Path directory) throws IOException {
+        this.directory = directory;
+        authority = new Authority(directory.resolve("ours"));
+        server = authority.issue("server");
+        client = authority.issue("client");
+        context = client.files().load().context();
+    }
+
+    /// {@return a client that trusts our authority, and has a certificate from another one of the same name}
+    Authority.Issued stranger() throws IOException {
+        var issued = new Authority(directory.resolve("forged/ours")).issue("stranger");
+        return new Authority.Issued(issued.certificate(), issued.key(), authority.certificate());
+    }
+
+    Server node(Object... options) throws Exception {
+        int tlsPort = Ports.free();
+        Path home = directory.resolve("node-" + tlsPort);
+        String[] words =
+                Programs.words(
+                        "--bind 127.0.0.1",
+                        "--repl-diskless-sync-delay 0",
+                        "--port",
+                        Ports.free(),
+                        "--dir",
+                        home,
+                        "--tls-port",
+                        tlsPort,
+                        server.serverOptions(),
+                        List.of(Programs.words(options)));
+        Settings settings =
+                CommandLine.parse(List.of(words), InputStream.nullInputStream()).settings();
+        Node node = Node.start(settings, () -> {});
+        ends.push(node::close);
+        node.ready().get(60, TimeUnit.SECONDS);
+        return new Server(
+                settings.get(Directives.PORT),
+                settings.get(NetworkDirectives.TLS_PORT),
+                context,
+                home,
+                node::close);
+    }
+
+    Server redis(Object... options) throws IOException {
+        int tlsPort = Ports.free();
+        var process =
+                new ServerProcess(
+                        ServerProcess.Kind.REDIS,
+                        directory,
+                        15_000,
+                        Programs.words(
+                                "--cluster-enabled",
+                                "no",
+                                "--tls-port",
+                                tlsPort,
+                                server.serverOptions(),
+                                List.of(Programs.words(options))));
+        ends.push(process::close);
+        TestNodes.await("redis-server answers", 60, process::answers);
+        return new Server(process.port(), tlsPort, context, process.home(), process::close);
+    }
+
+    @Override
+    public void close() {
+        ends.forEach(Runnable::run);
+    }
+}
