@@ -226,11 +226,7 @@ public final class CommandProcessor {
     /// @return the address after the last complete request
     long parse(Client client, RequestParser parser, long from, long to) {
         return parser.parse(
-                requests,
-                from,
-                to,
-                settings.bulkBytesMax(),
-                client.authenticated() || !settings.requiresAuthentication());
+                requests, from, to, settings.bulkBytesMax(), !ctx.access().mustLogIn(client));
     }
 
     private void beginBatch() {
@@ -420,8 +416,7 @@ public final class CommandProcessor {
     }
 
     boolean requiresAuthentication() {
-        settings.refresh();
-        return settings.requiresAuthentication();
+        return ctx.access().users().requiresAuthentication();
     }
 
     long queryBufferBytesMax() {

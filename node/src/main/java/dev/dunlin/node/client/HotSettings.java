@@ -18,7 +18,7 @@ public final class HotSettings {
     private long queryBufferBytesMax;
     private BufferLimits.Limit outputBuffer = new BufferLimits.Limit(0, 0, 0);
     private BufferLimits.Limit messageBuffer = new BufferLimits.Limit(0, 0, 0);
-    private boolean requiresAuthentication;
+
     private int replicasToWriteMin;
     private int replicasLagMaxSeconds;
     private boolean servesStaleData;
@@ -43,7 +43,7 @@ public final class HotSettings {
         queryBufferBytesMax = settings.get(Directives.QUERY_BUFFER_BYTES_MAX);
         outputBuffer = settings.get(Directives.OUTPUT_BUFFER_LIMIT).normal();
         messageBuffer = settings.get(Directives.OUTPUT_BUFFER_LIMIT).pubsub();
-        requiresAuthentication = !settings.get(Directives.REQUIRE_PASS).isEmpty();
+
         replicasToWriteMin = settings.get(Directives.MIN_REPLICAS_TO_WRITE);
         replicasLagMaxSeconds = settings.get(Directives.MIN_REPLICAS_MAX_LAG);
         servesStaleData = settings.get(Directives.REPLICA_SERVE_STALE_DATA);
@@ -68,11 +68,6 @@ public final class HotSettings {
     /// {@return the same for a client that has subscribed to something (`client-output-buffer-limit pubsub`)}
     BufferLimits.Limit messageBuffer() {
         return messageBuffer;
-    }
-
-    /// {@return whether a new client must authenticate first}
-    public boolean requiresAuthentication() {
-        return requiresAuthentication;
     }
 
     /// {@return `min-replicas-to-write`}

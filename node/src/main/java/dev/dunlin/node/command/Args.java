@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.node.keyspace.KeySlot;
@@ -173,6 +174,13 @@ public final class Args implements Requests.Binder, Texts {
     /// {@return the argument as text}
     public String text(int argument) {
         return new String(copy(argument), UTF_8);
+    }
+
+    /// {@return the first bytes of the argument, with one character for each}
+    public String bytesAsText(int argument, int bytesMax) {
+        byte[] first = new byte[Math.min(bytes(argument), bytesMax)];
+        Memory.copyOut(address(argument), first, 0, first.length);
+        return new String(first, ISO_8859_1);
     }
 
     /// {@return copies of all arguments}

@@ -2,6 +2,7 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.node.acl.User;
 import dev.dunlin.node.pubsub.Subscriber;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.tracking.Tracker;
@@ -20,7 +21,7 @@ public final class Client {
     private int database;
     private boolean resp3;
     private boolean authenticated;
-    private String user = "default";
+    private @Nullable User login;
     private String name = "";
     private String libraryName = "";
     private String libraryVersion = "";
@@ -106,13 +107,19 @@ public final class Client {
         return authenticated;
     }
 
-    public void authenticated(boolean yes, String asUser) {
-        authenticated = yes;
-        user = asUser;
+    public void logIn(User user) {
+        authenticated = true;
+        login = user;
     }
 
+    /// {@return the user that the client has logged in as; null before that, when it is `default`}
+    @Nullable User login() {
+        return login;
+    }
+
+    /// {@return the name of the client's user, with one character for each byte}
     public String user() {
-        return user;
+        return fromPrimary ? "(superuser)" : login == null ? User.DEFAULT : login.name();
     }
 
     /// {@return the name that CLIENT SETNAME gave, or an empty string}
@@ -382,7 +389,7 @@ public final class Client {
         database = 0;
         resp3 = false;
         authenticated = authenticatedNow;
-        user = "default";
+        login = null;
         name = "";
         repliesOff = false;
         skipsNextReply = false;

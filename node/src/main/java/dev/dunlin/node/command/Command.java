@@ -2,6 +2,7 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.node.acl.Need;
 import dev.dunlin.node.observe.LatencyHistogram;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,6 +41,13 @@ public final class Command {
     private @Nullable KeyFinder keyFinder;
     private @Nullable KeyFlags keyFlags;
     private Secrets secrets = Secrets.NONE;
+    private Reach reach = Reach.NOTHING;
+    private boolean usesDatabase;
+    private int id;
+
+    /// What the keys of each specification need.
+    private final List<Need> needs;
+
     private long calls;
     private long nanoseconds;
     private @Nullable LatencyHistogram histogram;
@@ -75,14 +83,29 @@ public final class Command {
         // Shard channels have slots as keys do, but there is nothing in the keyspace.
         this.hasKeys = keySpecs.stream().anyMatch(keys -> !keys.flags().contains("not_key"));
         this.concernsKeys = !keySpecs.isEmpty();
+        this.usesDatabase =
+                hasKeys
+                        || categories().stream()
+                                .anyMatch(Set.of("keyspace", "read", "write")::contains);
+        // Modules declare every key as one that is changed.
+        boolean onlyReads = has(Flag.MODULE) && has(Flag.READONLY);
+        this.needs =
+                keySpecs.stream()
+                        .map(spec -> onlyReads ? Need.READ : Need.ofKey(spec.flags()))
+                        .toList();
     }
 
     /// {@return a row like those that a module of Redis declares: any number of arguments, which the handler checks, and one key}
     public static Command ofModule(String name, Handler handler, Flag... flags) {
+        return ofModule(name, handler, "", flags);
+    }
+
+    /// Same, with a category that rules can name.
+    public static Command ofModule(String name, Handler handler, String category, Flag... flags) {
         Flag[] all = Arrays.copyOf(flags, flags.length + 1);
         all[flags.length] = Flag.MODULE;
         KeySpec key = KeySpec.first("RW", "access", "update");
-        return command(name, -1, key, handler, "", all);
+        return command(name, -1, key, handler, category, all);
     }
 
     /// A command with keys.
@@ -181,9 +204,11 @@ public final class Command {
 
     /// {@return the ACL categories without `@`: the declared ones, and those that follow from the flags as in Redis}
     public List<String> categories() {
-        if (has(Flag.MODULE)) {
-            return List.of();
-        }
+        return has(Flag.MODULE) ? List.of() : categoriesInRules();
+    }
+
+    /// Same as [#categories], but commands of modules have some too, as in Redis 8: `-@write` must not leave BF.ADD.
+    List<String> categoriesInRules() {
         List<String> all = new ArrayList<>(categories);
         if (has(Flag.WRITE)) {
             all.add("write");
@@ -276,6 +301,53 @@ public final class Command {
     public Command hiding(Secrets those) {
         secrets = those;
         return this;
+    }
+
+    /// {@return this command, which touches that besides its keys}
+    public Command reaching(Reach more) {
+        reach = more;
+        return this;
+    }
+
+    Reach reach() {
+        return reach;
+    }
+
+    /// {@return this command, which leaves the client's database alone unless it names it}
+    public Command ignoringDatabase() {
+        usesDatabase = false;
+        return this;
+    }
+
+    /// {@return whether it reads or changes the client's database}
+    boolean usesDatabase() {
+        return usesDatabase;
+    }
+
+    /// {@return its number in its table}
+    int id() {
+        return id;
+    }
+
+    void id(int number) {
+        id = number;
+    }
+
+    /// Shows a check of rights the keys in these arguments.
+    void visitKeys(Args args, CheckedCall check) {
+        if (keyFinder != null) {
+            forEachKey(args, (key, its) -> check.name(key, Need.ofKey(its)));
+        } else if (hasKeys && isComplete(args)) {
+            for (int i = 0; i < keySpecs.size(); i++) {
+                keySpecs.get(i)
+                        .forEachKey(
+                                args,
+                                check.keys(
+                                        keyFlags == null
+                                                ? needs.get(i)
+                                                : Need.ofKey(keyFlags.of(args))));
+            }
+        }
     }
 
     /// {@return the positions of the arguments that must not be shown to anybody}

@@ -42,6 +42,7 @@ public final class CommandContext {
 
     private final Keyspace keyspace;
     private final NodeServices services;
+    private final AccessControl access;
     private final KeyspaceStats stats;
     private final Watches watches = new Watches();
     private final KeyWaiters blockedKeys;
@@ -92,6 +93,7 @@ public final class CommandContext {
     private CommandContext(Keyspace keyspace, NodeServices services, Client nobody) {
         this.keyspace = keyspace;
         this.services = services;
+        this.access = new AccessControl(this);
         this.stats = services.stats();
         this.client = nobody;
         this.database = keyspace.database(0);
@@ -293,6 +295,19 @@ public final class CommandContext {
     }
 
     /// {@return the node's other parts}
+    public AccessControl access() {
+        return access;
+    }
+
+    /// Closes a connection. The client whose command is running still gets its reply.
+    public void disconnect(Client other) {
+        if (other.equals(client) && runner().isRunning()) {
+            other.closeAfterReplies();
+        } else {
+            other.link().close();
+        }
+    }
+
     public NodeServices services() {
         return services;
     }

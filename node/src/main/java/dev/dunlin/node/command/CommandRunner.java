@@ -12,6 +12,7 @@ import dev.dunlin.node.tracking.Tracker;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Takes a command from its arrival through all checks to its handler, and then its effects to the log.
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class CommandRunner {
     /// How many bytes of an unknown command the error reply quotes, as in Redis.
     private static final int QUOTED_BYTES_MAX = 128;
+
+    private static final Set<String> END_A_WAIT = Set.of("MOVED", "CLUSTERDOWN", "NOPERM");
 
     private final CommandTable table;
     private final CommandContext ctx;
@@ -37,6 +40,9 @@ public final class CommandRunner {
 
     private final CommandTiming timing;
     private boolean inTransaction;
+
+    /// How many commands of clients are running: a second one while a script is busy.
+    private int running;
 
     /// Commands of the running transaction or script that replicas get after it; see [Effects#message].
     private final List<QueuedCommand> messages = new ArrayList<>();
@@ -121,7 +127,12 @@ public final class CommandRunner {
     private boolean check(
             Client client, @Nullable Command row, Args args, long nowMs, ReplyWriter reply) {
         ctx.enter(client, nowMs);
-        Command command = row != null ? row : table.find(args.address(0), args.bytes(0));
+        Command command =
+                row != null
+                        ? row
+                        : client.fromPrimary()
+                                ? table.findLogged(args)
+                                : table.find(args.address(0), args.bytes(0));
         client.commandStarted(command, ctx.clockMs());
         RespError refusal = null;
         if (command == null) {
@@ -205,17 +216,23 @@ public final class CommandRunner {
         boolean dropped;
         reply.mayWait(command.has(Flag.READONLY));
         reply.beginDroppable(replyBytesMax);
+        running++;
         try {
             call(client, command, args, reply);
         } finally {
             reply.mayWait(false);
             dropped = reply.endDroppable(mark);
+            running--;
         }
         if (dropped) {
             wantedReplies = mark;
             ctx.services().stats().countError(RespError.REPLY_DROPPED);
             reply.error(RespError.REPLY_DROPPED);
         }
+    }
+
+    boolean isRunning() {
+        return running > 0;
     }
 
     private static boolean willBeQueued(Client client, Command command) {
@@ -236,7 +253,7 @@ public final class CommandRunner {
     }
 
     /// Looks after clients that are blocked on keys; called at each tick. Serves those whose keys have changed without a command,
-    /// because they have expired. Redirects those whose slots this node does not serve any more.
+    /// because they have expired. Redirects those whose slots this node does not serve any more, and refuses those that have lost the right.
     public void checkBlocked(long nowMs) {
         if (ctx.blockedKeys().hasReady()) {
             ctx.blockedKeys().serve(ctx, this, nowMs);
@@ -248,11 +265,9 @@ public final class CommandRunner {
                             nowMs,
                             (client, command, args) -> {
                                 RespError refusal = guards.refusal(ctx, client, command, args);
-                                boolean elsewhere =
-                                        refusal != null
-                                                && (refusal.prefix().equals("MOVED")
-                                                        || refusal.prefix().equals("CLUSTERDOWN"));
-                                return elsewhere ? refusal : null;
+                                return refusal != null && END_A_WAIT.contains(refusal.prefix())
+                                        ? refusal
+                                        : null;
                             });
         }
     }
@@ -354,7 +369,14 @@ public final class CommandRunner {
                     queued.bindTo(queuedArgs);
                     long mark = reply.mark();
                     boolean silent = client.wantsNoReply();
-                    callInside(client, queued.command(), queuedArgs, reply);
+                    RespError refusal =
+                            ctx.access().refusalInExec(client, queued.command(), queuedArgs);
+                    if (refusal == null) {
+                        callInside(client, queued.command(), queuedArgs, reply);
+                    } else {
+                        reply.error(refusal);
+                        ctx.services().stats().countError(refusal);
+                    }
                     if (silent && client.wantsNoReply()) {
                         reply.rewind(mark);
                     } else {

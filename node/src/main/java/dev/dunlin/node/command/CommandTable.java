@@ -4,10 +4,16 @@ package dev.dunlin.node.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.node.acl.Catalog;
+import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.offheap.Memory;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -20,13 +26,19 @@ import org.jspecify.annotations.Nullable;
 /// Thread: owned by the node's loop.
 public final class CommandTable {
     private static final int SLOTS = 2048;
-    private static final int NAME_BYTES_MAX = 64;
+    private static final int ORIGINAL_BYTES_MAX = 64;
     private static final long UPPER_TO_LOWER = 0x2020_2020_2020_2020L;
     private static final long MIX = 0x9E37_79B9_7F4A_7C15L;
 
     private final long[] words = new long[SLOTS];
     private final @Nullable Command[] rows = new Command[SLOTS];
+    private final String[] names = new String[SLOTS];
+
+    /// By the names that clients use, and by those before `rename-command`.
     private final Map<String, Command> byName = new TreeMap<>();
+
+    private final Map<String, Command> originals;
+    private final Catalog catalog = new Catalog();
 
     public CommandTable(List<List<Command>> families) {
         for (List<Command> family : families) {
@@ -34,14 +46,67 @@ public final class CommandTable {
                 if (byName.put(command.name(), command) != null) {
                     throw Invariant.broken("two commands named " + command.name());
                 }
-                insert(command);
             }
         }
+        originals = Map.copyOf(byName);
+        byName.forEach(this::insert);
+        List<Command> all = allRows();
+        for (int i = 0; i < all.size(); i++) {
+            all.get(i).id(i);
+        }
+        for (Command command : all) {
+            var ids = new BitSet();
+            ids.set(command.id());
+            command.subcommands().forEach(subcommand -> ids.set(subcommand.id()));
+            catalog.add(command.name(), command.categoriesInRules(), ids);
+        }
+    }
+
+    /// Gives a command another name, or removes it. Rules of users go on using the old name.
+    ///
+    /// @throws IOException as Redis says it; the new name is a secret
+    public void rename(Settings.Renaming renaming) throws IOException {
+        Command command = byName.remove(renaming.from());
+        if (command == null) {
+            throw new IOException("No such command in rename-command: " + renaming.from());
+        }
+        if (!renaming.to().isEmpty() && byName.putIfAbsent(renaming.to(), command) != null) {
+            throw new IOException(
+                    "Target command name already exists in rename-command: " + renaming.from());
+        }
+        Arrays.fill(rows, null);
+        byName.forEach(this::insert);
+    }
+
+    Catalog catalog() {
+        return catalog;
+    }
+
+    /// {@return the command that had this name, in lower case, before any was renamed}
+    @Nullable Command original(String name) {
+        return originals.get(name);
+    }
+
+    /// {@return the command of a request from the primary or the append-only file} They have both names: a key that expires is
+    /// logged as DEL, whatever clients call that.
+    public @Nullable Command findLogged(Args args) {
+        Command command = find(args.address(0), args.bytes(0));
+        return command != null
+                ? command
+                : original(args.bytesAsText(0, ORIGINAL_BYTES_MAX).toLowerCase(Locale.ROOT));
+    }
+
+    /// {@return the command or subcommand that these arguments call; null when there is none}
+    public @Nullable Command find(Args args) {
+        Command command = find(args.address(0), args.bytes(0));
+        return command != null && command.isContainer() && args.count() > 1
+                ? command.subcommand(args)
+                : command;
     }
 
     /// {@return the command of this name, in upper or lower case; null when there is none}
     public @Nullable Command find(long address, int bytes) {
-        if (bytes == 0 || bytes > NAME_BYTES_MAX) {
+        if (bytes == 0) {
             return null;
         }
         long word = word(address, bytes);
@@ -51,7 +116,7 @@ public final class CommandTable {
             if (command == null) {
                 return null;
             }
-            if (words[slot] == word && nameEquals(command.name(), address, bytes)) {
+            if (words[slot] == word && nameEquals(names[slot], address, bytes)) {
                 return command;
             }
             slot = (slot + 1) & (SLOTS - 1);
@@ -86,8 +151,8 @@ public final class CommandTable {
         return all;
     }
 
-    private void insert(Command command) {
-        byte[] name = command.name().getBytes(UTF_8);
+    private void insert(String text, Command command) {
+        byte[] name = text.getBytes(UTF_8);
         long word = 0;
         for (int i = Math.min(8, name.length) - 1; i >= 0; i--) {
             word = (word << 8) | (name[i] & 0xFF);
@@ -98,6 +163,7 @@ public final class CommandTable {
             slot = (slot + 1) & (SLOTS - 1);
         }
         rows[slot] = command;
+        names[slot] = text;
         words[slot] = word;
     }
 

@@ -23,14 +23,13 @@ public interface Secrets {
 
     /// {@return the rule for an option whose values are secret}
     ///
-    /// @param word the option in lower case; it is looked for from argument `first` on, and not among what follows KEYS
+    /// @param word the option in lower case; it is looked for from argument `first` on, and may come several times
     /// @param count how many arguments belong to it
     static Secrets after(String word, int count, int first) {
         return (args, secrets) -> {
-            for (int i = first; i < args.count() && !args.is(i, "keys"); i++) {
+            for (int i = first; i < args.count(); i++) {
                 if (args.is(i, word)) {
                     secrets.set(i + 1, Math.max(i + 1, Math.min(args.count(), i + 1 + count)));
-                    return;
                 }
             }
         };

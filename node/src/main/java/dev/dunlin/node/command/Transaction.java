@@ -10,6 +10,10 @@ import java.util.List;
 public final class Transaction {
     private final List<QueuedCommand> queue = new ArrayList<>();
     private long queuedBytes;
+
+    /// The database of the last SELECT that is queued, or -1; only known for clients whose rights are checked.
+    private int selected = -1;
+
     private boolean open;
     private boolean broken;
     private boolean watchedKeyChanged;
@@ -40,6 +44,16 @@ public final class Transaction {
 
     void open() {
         open = true;
+    }
+
+    /// @param database -1 if the SELECT will fail
+    void selects(int database) {
+        selected = database < 0 ? selected : database;
+    }
+
+    /// {@return the database in which the next command that is queued will run}
+    int database(int current) {
+        return selected < 0 ? current : selected;
     }
 
     void markBroken() {
@@ -73,6 +87,7 @@ public final class Transaction {
         }
         queue.clear();
         queuedBytes = 0;
+        selected = -1;
         open = false;
         broken = false;
     }

@@ -4,28 +4,40 @@ package dev.dunlin.node.config;
 import static dev.dunlin.node.config.SettingTypes.longInteger;
 import static dev.dunlin.node.config.SettingTypes.oneOf;
 import static dev.dunlin.node.config.SettingTypes.text;
+import static dev.dunlin.node.config.SettingTypes.yesNo;
 
 import java.util.List;
 
 /// Directives about users and their passwords.
 public final class AccessDirectives {
+    // spotless:off
+    private static final Topic USERS = new Topic("Users");
+
+    public static final Setting<String> ACL_FILE = USERS.fixed("aclfile", text(), "",
+            "file with [users](security.md), instead of `user` lines");
+    public static final Setting<Boolean> ACL_FILE_AUTO_RELOAD = USERS.fixed("aclfile-auto-reload", yesNo(), false,
+            "load `aclfile` again when it has changed. Not in Redis");
+    public static final Setting<String> REQUIRE_PASS_FILE = USERS.fixed("requirepass-file", text(), "",
+            "file with passwords of the user `default`, one on each line; read again when it has changed. Not in Redis");
+    public static final Setting<String> MASTER_AUTH_FILE = USERS.fixed("masterauth-file", text(), "",
+            "file whose first line is `masterauth`; read again when it has changed. Not in Redis");
+    public static final Setting<Long> ACL_LOG_MAX_LEN = USERS.mutable("acllog-max-len", longInteger(0, Long.MAX_VALUE), 128L,
+            "entries that ACL LOG keeps, 10,000 at most");
+    public static final Setting<String> ACL_PUBSUB_DEFAULT = USERS.mutable("acl-pubsub-default", oneOf("allchannels", "resetchannels"), "resetchannels",
+            "the channels that a new user or selector begins with");
+    // spotless:on
+
     private AccessDirectives() {}
 
     /// {@return those that a node obeys, by topic}
     static List<Topic> topics() {
-        return List.of();
+        return List.of(USERS);
     }
 
-    // spotless:off
     /// {@return those that are only accepted, by the reason why they change nothing}
     static List<Topic> reasons() {
-        var users = new Topic("there is only the user `default`, and modules cannot be loaded");
-        users.fixed("aclfile", text(), "");
-        users.mutable("acllog-max-len", longInteger(0, Long.MAX_VALUE), 128L);
-        users.mutable("acl-pubsub-default", oneOf("allchannels", "resetchannels"), "resetchannels");
-        users.fixed("enable-module-command", oneOf("no", "yes", "local"), "no");
-
-        return List.of(users);
+        var modules = new Topic("modules cannot be loaded");
+        modules.fixed("enable-module-command", oneOf("no", "yes", "local"), "no");
+        return List.of(modules);
     }
-    // spotless:on
 }

@@ -4,25 +4,20 @@ package dev.dunlin.node.config;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 /// Reads the text of a redis.conf into [Settings].
 ///
 /// Thread: one reader per start of a node.
 final class ConfigFile {
     private static final int INCLUDE_DEPTH_MAX = 16;
-    private static final long FILE_BYTES_MAX = 16 << 20;
+
     private static final String BAD_DIRECTIVE = "Bad directive or wrong number of arguments";
 
     private final Settings settings;
-
-    /// The SHA-256 of the default user's password, when a `user` line says one.
-    private Optional<String> passwordHash = Optional.empty();
 
     ConfigFile(Settings settings) {
         this.settings = settings;
@@ -33,16 +28,9 @@ final class ConfigFile {
     /// @throws ConfigException as redis-server says it
     static String read(Path file) throws ConfigException {
         try {
-            if (Files.size(file) > FILE_BYTES_MAX) {
-                throw new ConfigException(
-                        "Fatal error, config file '" + file + "' is larger than 16 MB");
-            }
-            return ConfigText.of(Files.readAllBytes(file));
+            return TextFiles.read(file);
         } catch (IOException e) {
-            String reason =
-                    e instanceof NoSuchFileException ? "No such file or directory" : e.getMessage();
-            throw new ConfigException(
-                    "Fatal error, can't open config file '" + file + "': " + reason);
+            throw new ConfigException("Fatal error, can't open config file " + e.getMessage());
         }
     }
 
@@ -59,12 +47,9 @@ final class ConfigFile {
                 && !settings.get(Directives.REPLICA_OF).isEmpty()) {
             throw ConfigException.general("replicaof directive not allowed in cluster mode");
         }
-        if (passwordHash.isPresent()
-                && !passwordHash
-                        .get()
-                        .equals(DefaultUser.hash(settings.get(Directives.REQUIRE_PASS)))) {
+        if (!settings.users().isEmpty() && !settings.get(AccessDirectives.ACL_FILE).isEmpty()) {
             throw ConfigException.general(
-                    "the password of the user default must be that of requirepass");
+                    "users are declared both by `user` lines and in aclfile; move them all to one of the two");
         }
     }
 
@@ -91,27 +76,32 @@ final class ConfigFile {
     private String withoutPassword(String line) {
         String name = line.split("\\s", 2)[0];
         Setting<?> setting = settings.find(name);
-        if (setting != null && setting.type().isSecret()) {
-            return name + " (redacted)";
-        }
-        return name.equalsIgnoreCase("user") ? line.replaceAll("[<>]\\S+", "(redacted)") : line;
+        boolean secret =
+                setting == null
+                        ? name.matches("(?i)user|rename-command")
+                        : setting.type().isSecret();
+        return secret ? name + " (redacted)" : line;
     }
 
     private void apply(String line, int depth) throws ConfigException {
         List<String> all =
-                ConfigWords.split(line)
+                ConfigWords.splitBytes(line)
                         .orElseThrow(() ->
                                 new IllegalArgumentException(
                                         "Unbalanced quotes in configuration line"));
         if (all.isEmpty()) {
             return;
         }
-        List<String> words = all.subList(1, all.size());
+        List<String> bytes = all.subList(1, all.size());
+        if (all.getFirst().equalsIgnoreCase("user") && !bytes.isEmpty()) {
+            // Patterns and passwords need not be text.
+            settings.addUser(bytes);
+            return;
+        }
+        List<String> words = bytes.stream().map(ConfigWords::decode).toList();
         switch (all.getFirst().toLowerCase(Locale.ROOT)) {
             case "include" -> include(words, depth);
-            case "user" -> user(words);
-            case "rename-command" ->
-                    throw new IllegalArgumentException("commands cannot be renamed");
+            case "rename-command" -> rename(words);
             case "loadmodule" -> throw new IllegalArgumentException("modules cannot be loaded");
             // Redis has dropped these and still reads over them.
             case "list-max-ziplist-entries", "list-max-ziplist-value", "lua-replicate-commands" -> {
@@ -153,34 +143,16 @@ final class ConfigFile {
         return files;
     }
 
-    /// Takes the line that CONFIG REWRITE writes about the only user there is; a user with fewer rights would have more here.
-    private void user(List<String> words) {
-        if (words.isEmpty()) {
+    private void rename(List<String> words) {
+        if (words.size() != 2) {
             throw new IllegalArgumentException(BAD_DIRECTIVE);
         }
-        if (!words.getFirst().equals("default")) {
-            throw new IllegalArgumentException("there is only the user default");
+        if (!words.get(1).matches("\\p{ASCII}*")) {
+            throw new IllegalArgumentException("the new name must be ASCII");
         }
-        for (String rule : words.subList(1, words.size())) {
-            switch (rule.toLowerCase(Locale.ROOT)) {
-                case "on",
-                        "nopass",
-                        "sanitize-payload",
-                        "resetchannels",
-                        "~*",
-                        "&*",
-                        "+@all",
-                        "allkeys",
-                        "allchannels",
-                        "allcommands" -> {}
-                case String hash when hash.matches("#[0-9a-f]{64}") ->
-                        passwordHash = Optional.of(hash.substring(1));
-                default ->
-                        throw new IllegalArgumentException(
-                                "Error in user declaration 'default': the user has all rights, '"
-                                        + (rule.matches("[<>].*") ? "(redacted)" : rule)
-                                        + "' would change that");
-            }
-        }
+        settings.addRenaming(
+                new Settings.Renaming(
+                        words.get(0).toLowerCase(Locale.ROOT),
+                        words.get(1).toLowerCase(Locale.ROOT)));
     }
 }

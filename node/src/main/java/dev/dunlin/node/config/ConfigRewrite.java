@@ -6,12 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.node.config.SettingType.FileLine;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -22,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// CONFIG REWRITE: the file that a node was started with, changed as little as possible to say the values of now.
@@ -44,35 +41,16 @@ public final class ConfigRewrite {
 
     /// Replaces the file, at once or not at all.
     ///
+    /// @param users see [Settings#users]
     /// @throws IOException when it cannot be read or written
-    public static void write(Path file, Settings settings) throws IOException {
-        String before = Files.exists(file) ? ConfigText.of(Files.readAllBytes(file)) : "";
-        byte[] after = text(before, settings).getBytes(ISO_8859_1);
-        Path real = Files.exists(file) ? file.toRealPath() : file;
-        Path temporary =
-                real.resolveSibling(real.getFileName() + "." + ProcessHandle.current().pid());
-        try (FileChannel channel =
-                FileChannel.open(
-                        temporary,
-                        // In a container the process has the same id after each start, so a crash
-                        // may have left a file of this name.
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE)) {
-            ByteBuffer rest = ByteBuffer.wrap(after);
-            while (rest.hasRemaining()) {
-                channel.write(rest);
-            }
-            channel.force(true);
-        } catch (IOException e) {
-            Files.deleteIfExists(temporary);
-            throw e;
-        }
-        Files.move(temporary, real, StandardCopyOption.ATOMIC_MOVE);
+    public static void write(Path file, Settings settings, List<List<String>> users)
+            throws IOException {
+        String before = Files.exists(file) ? TextFiles.read(file) : "";
+        TextFiles.replace(file, text(before, settings, users));
     }
 
     /// {@return the new text of a file, from its old one; one character per byte}
-    static String text(String before, Settings settings) {
+    static String text(String before, Settings settings, List<List<String>> users) {
         var rewrite = new ConfigRewrite(settings);
         rewrite.read(before);
         for (Map.Entry<String, Setting<?>> name : settings.names()) {
@@ -80,7 +58,7 @@ public final class ConfigRewrite {
                 rewrite.rewrite(name.getValue());
             }
         }
-        rewrite.rewriteUser();
+        rewrite.rewriteUsers(users);
         return rewrite.result();
     }
 
@@ -107,27 +85,24 @@ public final class ConfigRewrite {
 
     /// {@return the directive that a line is about, by its newest name; null when there is no such directive}
     private @Nullable String nameOf(String line) {
-        Optional<List<String>> words;
-        try {
-            words = ConfigWords.split(line);
-        } catch (IllegalArgumentException notUtf8) {
-            return null;
-        }
+        Optional<List<String>> words = ConfigWords.splitBytes(line);
         if (words.isEmpty() || words.get().isEmpty()) {
             return null;
         }
         String name = words.get().getFirst().toLowerCase(Locale.ROOT);
-        if (KEPT.contains(name)) {
+        if (KEPT.contains(name) || name.equals("user")) {
             return name;
-        }
-        if (name.equals("user")) {
-            return words.get().size() > 1 ? "user " + words.get().get(1) : null;
         }
         Setting<?> setting = settings.find(name);
         return setting == null ? null : setting.name();
     }
 
     private <T> void rewrite(Setting<T> setting) {
+        if (setting.equals(Directives.MASTER_AUTH)
+                && !settings.get(AccessDirectives.MASTER_AUTH_FILE).isEmpty()) {
+            // The password stays in its own file.
+            return;
+        }
         rewritten.add(setting.name());
         T value = settings.get(setting);
         if (setting.equals(Directives.DIR)) {
@@ -141,9 +116,23 @@ public final class ConfigRewrite {
         }
     }
 
-    private void rewriteUser() {
-        rewritten.add("user default");
-        put("user default", DefaultUser.line(settings.get(Directives.REQUIRE_PASS)), true);
+    private void rewriteUsers(List<List<String>> users) {
+        rewritten.add("user");
+        for (List<String> user : users) {
+            put(
+                    "user",
+                    user.stream()
+                            .map(ConfigRewrite::word)
+                            .collect(Collectors.joining(" ", "user ", "")),
+                    true);
+        }
+    }
+
+    /// {@return a name or a rule, in quotes only if it could not be read back otherwise}
+    private static String word(String bytes) {
+        return bytes.matches("[ -~&&[^\"']]+") && !bytes.contains(") ")
+                ? bytes
+                : ConfigWords.quote(bytes.getBytes(ISO_8859_1));
     }
 
     /// {@return the text with one character per byte}

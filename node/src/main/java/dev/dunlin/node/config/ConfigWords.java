@@ -23,6 +23,11 @@ public final class ConfigWords {
     ///
     /// @throws IllegalArgumentException when a word is no UTF-8
     public static Optional<List<String>> split(String line) {
+        return splitBytes(line).map(words -> words.stream().map(ConfigWords::decode).toList());
+    }
+
+    /// Same as [#split], but the words are bytes like the line.
+    static Optional<List<String>> splitBytes(String line) {
         List<String> words = new ArrayList<>();
         int at = 0;
         while (true) {
@@ -45,11 +50,11 @@ public final class ConfigWords {
                     return Optional.empty();
                 }
             }
-            words.add(decode(word.toString()));
+            words.add(word.toString());
         }
     }
 
-    private static String decode(String bytes) {
+    static String decode(String bytes) {
         try {
             return UTF_8.newDecoder()
                     .decode(ByteBuffer.wrap(bytes.getBytes(ISO_8859_1)))
@@ -119,8 +124,12 @@ public final class ConfigWords {
 
     /// {@return the word in double quotes, so that [#split] reads it back}
     public static String quote(String word) {
+        return quote(word.getBytes(UTF_8));
+    }
+
+    static String quote(byte[] word) {
         var text = new StringBuilder("\"");
-        for (byte b : word.getBytes(UTF_8)) {
+        for (byte b : word) {
             char c = (char) (b & 0xFF);
             switch (c) {
                 case '\\', '"' -> text.append('\\').append(c);

@@ -28,6 +28,8 @@ public final class Settings {
     private final Map<Setting<?>, Object> values = new HashMap<>();
     private final Set<Setting<?>> inFile = new HashSet<>();
     private final Map<Setting<?>, List<Runnable>> hooks = new HashMap<>();
+    private final List<List<String>> users = new ArrayList<>();
+    private final List<Renaming> renamings = new ArrayList<>();
     private @Nullable Path file;
     private int changes;
 
@@ -47,6 +49,8 @@ public final class Settings {
         var copy = new Settings();
         copy.values.putAll(values);
         copy.inFile.addAll(inFile);
+        copy.users.addAll(users);
+        copy.renamings.addAll(renamings);
         copy.file = file;
         return copy;
     }
@@ -90,6 +94,33 @@ public final class Settings {
 
     public void file(Path newFile) {
         file = newFile;
+    }
+
+    /// {@return the file that a directive names} As in Redis, a relative name begins at `dir`.
+    public Path path(Setting<String> name) {
+        return Path.of(get(Directives.DIR)).resolve(get(name));
+    }
+
+    /// {@return the `user` lines: each a name and its rules, with one character for each byte}
+    public List<List<String>> users() {
+        return Collections.unmodifiableList(users);
+    }
+
+    void addUser(List<String> declaration) {
+        users.add(declaration);
+    }
+
+    /// A `rename-command` line.
+    ///
+    /// @param to empty to remove the command
+    public record Renaming(String from, String to) {}
+
+    public List<Renaming> renamings() {
+        return Collections.unmodifiableList(renamings);
+    }
+
+    void addRenaming(Renaming renaming) {
+        renamings.add(renaming);
     }
 
     /// Sets a directive from the words of a configuration line. Lines add up where Redis adds them up, as for `save`.

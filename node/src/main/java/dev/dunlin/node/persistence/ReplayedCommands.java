@@ -67,7 +67,7 @@ final class ReplayedCommands {
         try {
             while (block.nextCommand()) {
                 bind(block);
-                if (commands.find(args.address(0), args.bytes(0)) == null) {
+                if (commands.findLogged(args) == null) {
                     return RespError.quoted(args.copy(0), NAME_BYTES_MAX);
                 }
                 unread.begin(false);

@@ -3,11 +3,11 @@ package dev.dunlin.node.server;
 
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.TransactionCommands;
+import dev.dunlin.node.command.acl.AclCommands;
 import dev.dunlin.node.command.cluster.ClusterCommands;
 import dev.dunlin.node.command.cluster.FailoverCommands;
 import dev.dunlin.node.command.cluster.ReplicationCommands;
 import dev.dunlin.node.command.cluster.WaitCommands;
-import dev.dunlin.node.command.connection.AclCommands;
 import dev.dunlin.node.command.connection.ClientCommands;
 import dev.dunlin.node.command.connection.ConnectionCommands;
 import dev.dunlin.node.command.generic.ExpiryCommands;

@@ -158,6 +158,9 @@ public final class Node implements AutoCloseable, NodeServices {
             throws IOException, NodesConfException {
         this.settings = settings;
         this.stop = stop;
+        for (Settings.Renaming renaming : settings.renamings()) {
+            commands.rename(renaming);
+        }
         hotSettings = new HotSettings(settings);
         Transport transport = Transport.choose(settings.get(Directives.IO_TRANSPORT));
         group = transport.singleThread("node-" + NetworkDirectives.mainPort(settings));
@@ -220,6 +223,7 @@ public final class Node implements AutoCloseable, NodeServices {
                         random);
         settings.onChange(
                 () -> replication.configure(replicationConfig()), ReplicationSettings.ALL);
+        new SecretFiles(loop, settings, background).start(context.access().sources());
         var arrivedKeys =
                 new ArrivedKeys(
                         keyspace,
@@ -915,7 +919,7 @@ public final class Node implements AutoCloseable, NodeServices {
                 var primary =
                         new Client(
                                 clients.nextId(), new PrimaryLink(replication), loop.nowMs(), true);
-                primary.authenticated(true, "(superuser)");
+
                 dataSet.primary(primary);
             }
             clusterOrders.report();

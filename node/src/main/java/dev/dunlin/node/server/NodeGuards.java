@@ -15,7 +15,7 @@ import dev.dunlin.node.resp.RespError;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Decides for each command whether it runs, waits or is refused. The checks come in Redis's order: authentication, the owner of
+/// Decides for each command whether it runs, waits or is refused. The checks come in Redis's order: authentication, rights, the owner of
 /// the keys, memory, the disk, the node's role, and whether its data is complete.
 ///
 /// Thread: owned by the node's loop.
@@ -176,10 +176,12 @@ final class NodeGuards implements Guards, ServingGate {
             return null;
         }
         settings.refresh();
-        if (!client.authenticated()
-                && !command.has(Flag.NO_AUTH)
-                && settings.requiresAuthentication()) {
+        if (ctx.access().mustLogIn(client) && !command.has(Flag.NO_AUTH)) {
             return RespError.NO_AUTH;
+        }
+        RespError denied = ctx.access().refusal(client, command, args);
+        if (denied != null) {
+            return denied;
         }
         if (client.replica() && command.hasKeys()) {
             return RespError.REPLICA_HAS_NO_KEYSPACE;

@@ -51,7 +51,7 @@ class ConfigTextTest {
             assertThat(settings.get(Directives.REQUIRE_PASS)).isEqualTo("pass wörd");
             assertThat(settings.get(Directives.SAVE))
                     .containsExactly(new SavePoint(60, 1), new SavePoint(5, 9));
-            ConfigRewrite.write(file, settings);
+            ConfigRewrite.write(file, settings, List.of());
         }
         assertThat(Files.readString(file, UTF_8)).startsWith("# Größe\n\nport 7001\n");
     }
@@ -73,7 +73,7 @@ class ConfigTextTest {
         Path left = dir.resolve("redis.conf." + ProcessHandle.current().pid());
         Files.writeString(left, "half a file, longer than the new one".repeat(1000));
 
-        ConfigRewrite.write(file, load(file));
+        ConfigRewrite.write(file, load(file), List.of());
 
         assertThat(load(file).get(Directives.PORT)).isEqualTo(7001);
         assertThat(left).doesNotExist();

@@ -26,8 +26,8 @@ class ConfigurationPageTest {
             ```
 
             Numbers of bytes may have a unit: `1k` is 1,000 bytes, `1kb` is 1,024; likewise `m`, `mb`, `g`, `gb`. A file may `include` others, has up to 16 MB,
-            and ends the start with the number of the line if a directive is unknown or has a wrong value. `rename-command`, `loadmodule` and users other than
-            `default` are refused.
+            and ends the start with the number of the line if a directive is unknown or has a wrong value. `loadmodule` is refused. For `user` and
+            `rename-command`, see [Users and passwords](security.md).
 
             Three settings of the process are not directives:
 

@@ -27,6 +27,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.Flag;
 import dev.dunlin.node.command.Handler;
+import dev.dunlin.node.command.Reach;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.offheap.Entry;
@@ -65,13 +66,15 @@ public final class ClusterCommands {
         sub("addslots",              -3, ClusterCommands::addSlots,            NO_ASYNC_LOADING, ADMIN, STALE),
         sub("addslotsrange",         -4, ClusterCommands::addSlotsRange,       NO_ASYNC_LOADING, ADMIN, STALE),
         sub("bumpepoch",              2, ClusterCommands::bumpEpoch,           NO_ASYNC_LOADING, ADMIN, STALE),
-        sub("cancelslotmigrations",   2, SlotMigrationCommands::cancelSlotMigrations, NO_ASYNC_LOADING, ADMIN, STALE),
+        sub("cancelslotmigrations",   2, SlotMigrationCommands::cancelSlotMigrations, NO_ASYNC_LOADING, ADMIN, STALE)
+                .reaching(Reach.ALL_DATABASES),
         sub("count-failure-reports",  3, ClusterCommands::countFailureReports, ADMIN, STALE),
         sub("countkeysinslot",        3, ClusterCommands::countKeysInSlot,     STALE),
         sub("delslots",              -3, ClusterCommands::delSlots,            NO_ASYNC_LOADING, ADMIN, STALE),
         sub("delslotsrange",         -4, ClusterCommands::delSlotsRange,       NO_ASYNC_LOADING, ADMIN, STALE),
         sub("failover",              -2, ClusterCommands::failover,            NO_ASYNC_LOADING, ADMIN, STALE),
-        command("cluster|flushslot", -3, ClusterCommands::flushSlot, "keyspace", NO_ASYNC_LOADING, ADMIN, WRITE),
+        command("cluster|flushslot", -3, ClusterCommands::flushSlot, "keyspace", NO_ASYNC_LOADING, ADMIN, WRITE)
+                .reaching(Reach.ALL_DATABASES),
         sub("flushslots",             2, ClusterCommands::flushSlots,          NO_ASYNC_LOADING, ADMIN, STALE),
         sub("forget",                 3, ClusterCommands::forget,              NO_ASYNC_LOADING, ADMIN, STALE),
         sub("getkeysinslot",          4, ClusterCommands::getKeysInSlot,       STALE),
@@ -81,7 +84,8 @@ public final class ClusterCommands {
         sub("keyslot",                3, ClusterCommands::keySlot,             STALE),
         sub("links",                  2, ClusterCommands::links,               STALE),
         sub("meet",                  -4, ClusterCommands::meet,                NO_ASYNC_LOADING, ADMIN, STALE),
-        sub("migrateslots",          -4, SlotMigrationCommands::migrateSlots,         NO_ASYNC_LOADING, ADMIN, STALE),
+        sub("migrateslots",          -4, SlotMigrationCommands::migrateSlots,         NO_ASYNC_LOADING, ADMIN, STALE)
+                .reaching(Reach.ALL_DATABASES),
         sub("myid",                   2, ClusterCommands::myId,                LOADING, STALE),
         sub("myshardid",              2, ClusterCommands::myShardId,           LOADING, STALE),
         sub("nodes",                  2, ClusterCommands::nodes,               LOADING, STALE),

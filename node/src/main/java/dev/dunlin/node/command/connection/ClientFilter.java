@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.connection;
 
+import dev.dunlin.node.acl.Users;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.ClientLine;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.config.DefaultUser;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.RespError;
@@ -149,7 +149,7 @@ final class ClientFilter {
             case "name" -> client -> client.name().equals(value);
             case "lib-name" -> client -> client.libraryName().equals(value);
             case "lib-ver" -> client -> client.libraryVersion().equals(value);
-            case "user" -> user(argument, value);
+            case "user" -> user(argument);
             case "db" -> database(argument);
             case "flags" -> {
                 requireLetters(value, FLAGS, "flags", filter);
@@ -176,8 +176,9 @@ final class ClientFilter {
         return ip.startsWith("[") ? ip.substring(1, ip.length() - 1) : ip;
     }
 
-    private Predicate<Client> user(int argument, String name) {
-        if (!name.equals(DefaultUser.NAME)) {
+    private Predicate<Client> user(int argument) {
+        String name = args.bytesAsText(argument, Users.RULE_BYTES_MAX);
+        if (ctx.access().users().find(name) == null) {
             throw new CommandException(
                     RespError.ofBytes(
                             "ERR No such user '" + ClientCommands.quoted(args, argument) + "'"));

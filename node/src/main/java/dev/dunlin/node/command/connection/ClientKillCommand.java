@@ -18,7 +18,7 @@ final class ClientKillCommand {
     static void kill(CommandContext ctx, Args args, ReplyWriter reply) {
         if (args.count() > 3) {
             List<Client> selected = ClientFilter.parse(ctx, args, false).selected();
-            selected.forEach(client -> close(ctx, client));
+            selected.forEach(ctx::disconnect);
             reply.integer(selected.size());
             return;
         }
@@ -30,16 +30,7 @@ final class ClientKillCommand {
         if (there.isEmpty()) {
             throw new CommandException(RespError.NO_SUCH_CLIENT);
         }
-        there.forEach(client -> close(ctx, client));
+        there.forEach(ctx::disconnect);
         reply.ok();
-    }
-
-    private static void close(CommandContext ctx, Client client) {
-        if (client.equals(ctx.client())) {
-            // The client still gets the reply.
-            client.closeAfterReplies();
-        } else {
-            client.link().close();
-        }
     }
 }

@@ -8,7 +8,6 @@ import static dev.dunlin.node.command.Flag.LOADING;
 import static dev.dunlin.node.command.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.Flag.NO_AUTH;
 import static dev.dunlin.node.command.Flag.STALE;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
@@ -16,8 +15,8 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.Reach;
 import dev.dunlin.node.command.Secrets;
-import dev.dunlin.node.config.DefaultUser;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Version;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -43,7 +42,8 @@ public final class ConnectionCommands {
         command("ping",     -1,   ConnectionCommands::ping,   "connection", FAST),
         command("quit",     -1,   ConnectionCommands::quit,   "connection", NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY),
         command("reset",     1,   ConnectionCommands::reset,  "connection", NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY),
-        command("select",    2,   ConnectionCommands::select, "connection", LOADING, STALE, FAST)); }
+        command("select",    2,   ConnectionCommands::select, "connection", LOADING, STALE, FAST)
+                .reaching(Reach.databases(1))); }
     // spotless:on
 
     private ConnectionCommands() {}
@@ -53,25 +53,13 @@ public final class ConnectionCommands {
             throw new CommandException(RespError.SYNTAX);
         }
         if (args.count() == 3) {
-            logIn(ctx, args.copy(1), args.copy(2));
-        } else if (password(ctx).isEmpty()) {
+            ctx.access().logIn(args, 1, 2);
+        } else if (!ctx.access().users().defaultUser().rights().needsPassword()) {
             throw new CommandException(RespError.NO_PASSWORD_SET);
         } else {
-            logIn(ctx, DefaultUser.NAME.getBytes(UTF_8), args.copy(1));
+            ctx.access().logIn(args, 0, 1);
         }
         reply.ok();
-    }
-
-    /// @throws CommandException WRONGPASS; the client remains the user that it was
-    private static void logIn(CommandContext ctx, byte[] user, byte[] given) {
-        if (!DefaultUser.accepts(password(ctx), user, given)) {
-            throw new CommandException(RespError.WRONG_PASS);
-        }
-        ctx.client().authenticated(true, DefaultUser.NAME);
-    }
-
-    private static String password(CommandContext ctx) {
-        return ctx.services().settings().get(Directives.REQUIRE_PASS);
     }
 
     private static void echo(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -102,9 +90,9 @@ public final class ConnectionCommands {
             }
         }
         if (auth > 0) {
-            logIn(ctx, args.copy(auth + 1), args.copy(auth + 2));
+            ctx.access().logIn(args, auth + 1, auth + 2);
         }
-        if (!client.authenticated() && !password(ctx).isEmpty()) {
+        if (ctx.access().mustLogIn(client)) {
             throw new CommandException(RespError.HELLO_NO_AUTH);
         }
         client.name(name);
@@ -176,7 +164,7 @@ public final class ConnectionCommands {
     private static void reset(CommandContext ctx, Args args, ReplyWriter reply) {
         Client client = ctx.client();
         ctx.clientGone(client);
-        client.reset(password(ctx).isEmpty());
+        client.reset(!ctx.access().users().requiresAuthentication());
         ctx.select(0);
         reply.resp3(false);
         reply.simple("RESET");

@@ -2,7 +2,7 @@
 /// The commands about connections: authentication, protocol, and what clients can see and change about themselves and others.
 ///
 /// Read [ConnectionCommands] first, which greets and authenticates clients; then [ClientCommands], the subcommands of CLIENT;
-/// then [AclCommands], what little there is of users.
+/// then [ClientFilter], which selects clients.
 @NullMarked
 package dev.dunlin.node.command.connection;
 

@@ -12,6 +12,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.KeySpec;
+import dev.dunlin.node.command.Reach;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.TimedHash;
 import dev.dunlin.node.keyspace.ValueKind;
@@ -44,8 +45,10 @@ public final class KeyCommands {
         command("renamenx",   3,    List.of(KeySpec.first("RW", "access", "delete"), KeySpec.range(2, 0, 1, "OW", "insert")),
                                                                               KeyCommands::renamenx,  "keyspace", WRITE, FAST),
         command("copy",      -3,    List.of(KeySpec.first("RO", "access"), KeySpec.range(2, 0, 1, "OW", "update")),
-                                                                              KeyCommands::copy,      "keyspace", WRITE, DENYOOM),
-        command("move",       3,    KeySpec.first("RW", "access", "update"),  KeyCommands::move,      "keyspace", WRITE, FAST),
+                                                                              KeyCommands::copy,      "keyspace", WRITE, DENYOOM)
+                .reaching(Reach.databases(4)),
+        command("move",       3,    KeySpec.first("RW", "access", "update"),  KeyCommands::move,      "keyspace", WRITE, FAST)
+                .reaching(Reach.databases(2)),
         command("randomkey",  1,                                              KeyCommands::randomkey, "keyspace", READONLY)); }
     // spotless:on
 

@@ -58,7 +58,7 @@ public final class SortCommands {
             } else if (args.is(i, "get") || args.is(i, "by")) {
                 i++;
             } else if (args.is(i, "store") && i + 1 < args.count()) {
-                store = i + 1;
+                store = ++i;
             }
         }
         if (store != 0) {

@@ -59,17 +59,30 @@ record SortRequest(
                     sorts = false;
                 } else if (cluster) {
                     throw new CommandException(BY_IN_CLUSTER);
+                } else {
+                    requireAllKeys(ctx, args, "BY");
                 }
             } else if (args.is(i, "get") && left >= 1) {
                 if (cluster) {
                     throw new CommandException(GET_IN_CLUSTER);
                 }
+                requireAllKeys(ctx, args, "GET");
                 gets.add(new SortPattern(args.copy(++i)));
             } else {
                 throw new CommandException(RespError.SYNTAX);
             }
         }
         return new SortRequest(by, sorts, descending, alphabetic, start, count, gets, store);
+    }
+
+    private static void requireAllKeys(CommandContext ctx, Args args, String option) {
+        if (!ctx.access().readsAllKeys(args)) {
+            throw new CommandException(
+                    RespError.of(
+                            "ERR "
+                                    + option
+                                    + " option of SORT denied due to insufficient ACL permissions."));
+        }
     }
 
     boolean stores() {

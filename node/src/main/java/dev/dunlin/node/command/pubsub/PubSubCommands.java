@@ -13,6 +13,7 @@ import static dev.dunlin.node.command.Flag.STALE;
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.clusterbus.wire.BusCodec;
 import dev.dunlin.clusterbus.wire.PublishBody;
+import dev.dunlin.node.acl.Need;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
@@ -22,6 +23,7 @@ import dev.dunlin.node.command.Handler;
 import dev.dunlin.node.command.HelpText;
 import dev.dunlin.node.command.KeySpec;
 import dev.dunlin.node.command.NativeCopy;
+import dev.dunlin.node.command.Reach;
 import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.pubsub.Subscriber;
@@ -60,14 +62,19 @@ public final class PubSubCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name            arity  keys                       handler                          category  flags
-        command("subscribe",     -2,                               subscribe(Kind.CHANNEL),         "",       PUBSUB, NOSCRIPT, LOADING, STALE),
-        command("psubscribe",    -2,                               subscribe(Kind.PATTERN),         "",       PUBSUB, NOSCRIPT, LOADING, STALE),
-        command("ssubscribe",    -2,    KeySpec.all("not_key"),    subscribe(Kind.SHARD_CHANNEL),   "",       PUBSUB, NOSCRIPT, LOADING, STALE),
+        command("subscribe",     -2,                               subscribe(Kind.CHANNEL),         "",       PUBSUB, NOSCRIPT, LOADING, STALE)
+                .reaching(Reach.all(Need.CHANNEL)),
+        command("psubscribe",    -2,                               subscribe(Kind.PATTERN),         "",       PUBSUB, NOSCRIPT, LOADING, STALE)
+                .reaching(Reach.all(Need.CHANNEL_PATTERN)),
+        command("ssubscribe",    -2,    KeySpec.all("not_key"),    subscribe(Kind.SHARD_CHANNEL),   "",       PUBSUB, NOSCRIPT, LOADING, STALE)
+                .reaching(Reach.all(Need.CHANNEL)),
         command("unsubscribe",   -1,                               unsubscribe(Kind.CHANNEL),       "",       PUBSUB, NOSCRIPT, LOADING, STALE),
         command("punsubscribe",  -1,                               unsubscribe(Kind.PATTERN),       "",       PUBSUB, NOSCRIPT, LOADING, STALE),
         command("sunsubscribe",  -1,    KeySpec.all("not_key"),    unsubscribe(Kind.SHARD_CHANNEL), "",       PUBSUB, NOSCRIPT, LOADING, STALE),
-        command("publish",        3,                               publish(Kind.CHANNEL),           "",       PUBSUB, LOADING, STALE, FAST, MAY_REPLICATE),
-        command("spublish",       3,    KeySpec.first("not_key"),  publish(Kind.SHARD_CHANNEL),     "",       PUBSUB, LOADING, STALE, FAST, MAY_REPLICATE),
+        command("publish",        3,                               publish(Kind.CHANNEL),           "",       PUBSUB, LOADING, STALE, FAST, MAY_REPLICATE)
+                .reaching((args, to) -> to.name(1, Need.CHANNEL)),
+        command("spublish",       3,    KeySpec.first("not_key"),  publish(Kind.SHARD_CHANNEL),     "",       PUBSUB, LOADING, STALE, FAST, MAY_REPLICATE)
+                .reaching((args, to) -> to.name(1, Need.CHANNEL)),
         container("pubsub",      -2, "", List.of(
             command("pubsub|channels",      -2, names(Kind.CHANNEL),             "", PUBSUB, LOADING, STALE),
             command("pubsub|help",           2, PubSubCommands::help,            "", LOADING, STALE),

@@ -211,11 +211,11 @@ final class RedisLibrary {
         if (arguments.count() == 0) {
             throw failure("Please specify at least one argument for this redis lib call", state);
         }
-        Object known = state.onScriptThread(() -> calls.exists(arguments.all()));
-        if (!Boolean.TRUE.equals(known)) {
+        Object allowed = state.onScriptThread(() -> calls.isAllowed(arguments.all()));
+        if (allowed == null) {
             throw failure("Invalid command passed to redis.acl_check_cmd()", state);
         }
-        return true;
+        return allowed;
     }
 
     /// Redis's own `pcall` returns the text of an error that is a table with a text.

@@ -99,7 +99,7 @@ final class ScriptCalls {
             return NOT_ALLOWED;
         }
         RespError problem = bind(words);
-        Command command = problem == null ? command() : null;
+        Command command = problem == null ? ctx.services().commands().find(args) : null;
         if (problem == null) {
             problem = refusal(script, command);
         }
@@ -108,13 +108,6 @@ final class ScriptCalls {
             return problem;
         }
         return call(Objects.requireNonNull(command));
-    }
-
-    private @Nullable Command command() {
-        Command command = ctx.services().commands().find(args.address(0), args.bytes(0));
-        return command != null && command.isContainer() && args.count() > 1
-                ? command.subcommand(args)
-                : command;
     }
 
     private @Nullable RespError refusal(ScriptRun script, @Nullable Command command) {
@@ -126,6 +119,10 @@ final class ScriptCalls {
         }
         if (command.has(Flag.NOSCRIPT)) {
             return NOT_ALLOWED;
+        }
+        RespError denied = ctx.access().refusal(client, command, args);
+        if (denied != null) {
+            return denied;
         }
         boolean writes = command.has(Flag.WRITE);
         if (script.mayOnlyRead() && (writes || command.has(Flag.MAY_REPLICATE))) {
@@ -196,9 +193,9 @@ final class ScriptCalls {
         return null;
     }
 
-    /// {@return whether there is a command of this name, for `redis.acl_check_cmd`}
-    boolean exists(Object[] words) {
-        return bind(words) == null
-                && ctx.services().commands().find(args.address(0), args.bytes(0)) != null;
+    /// {@return whether the script's user may run a command, for `redis.acl_check_cmd`; null when there is no such command}
+    @Nullable Boolean isAllowed(Object[] words) {
+        Command command = bind(words) == null ? ctx.services().commands().find(args) : null;
+        return command == null ? null : ctx.access().allows(client, command, args);
     }
 }

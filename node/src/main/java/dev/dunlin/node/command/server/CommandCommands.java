@@ -154,10 +154,7 @@ public final class CommandCommands {
     private static KeysOfCommand keys(CommandContext ctx, Args args) {
         Args inner = ctx.spareArgs();
         inner.bindFrom(args, 2);
-        Command command = ctx.services().commands().find(inner.address(0), inner.bytes(0));
-        if (command != null && !command.subcommands().isEmpty() && inner.count() > 1) {
-            command = command.subcommand(inner);
-        }
+        Command command = ctx.services().commands().find(inner);
         if (command == null) {
             throw new CommandException(NO_SUCH_COMMAND);
         }

@@ -8,6 +8,8 @@ import static dev.dunlin.node.command.Flag.LOADING;
 import static dev.dunlin.node.command.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.Flag.STALE;
 
+import dev.dunlin.node.acl.User;
+import dev.dunlin.node.command.AccessControl;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -209,7 +211,13 @@ public final class ConfigCommands {
             throw new CommandException(NO_FILE);
         }
         try {
-            ConfigRewrite.write(file, settings);
+            AccessControl access = ctx.access();
+            ConfigRewrite.write(
+                    file,
+                    settings,
+                    access.sources().hasFile()
+                            ? List.of()
+                            : access.users().all().stream().map(User::declaration).toList());
         } catch (IOException e) {
             throw new CommandException(
                     RespError.of("ERR Rewriting config file: " + e.getMessage()));

@@ -11,6 +11,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.Persistence;
+import dev.dunlin.node.command.Reach;
 import dev.dunlin.node.command.Watches;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -27,8 +28,10 @@ public final class DatabaseCommands {
         //       name       arity  handler                     category              flags
         command("dbsize",    1,    DatabaseCommands::dbsize,   "keyspace",           READONLY, FAST),
         command("flushdb",  -1,    DatabaseCommands::flushdb,  "keyspace dangerous", WRITE),
-        command("flushall", -1,    DatabaseCommands::flushall, "keyspace dangerous", WRITE),
-        command("swapdb",    3,    DatabaseCommands::swapdb,   "keyspace dangerous", WRITE, FAST)); }
+        command("flushall", -1,    DatabaseCommands::flushall, "keyspace dangerous", WRITE)
+                .reaching(Reach.ALL_DATABASES),
+        command("swapdb",    3,    DatabaseCommands::swapdb,   "keyspace dangerous", WRITE, FAST)
+                .reaching(Reach.databases(1)).ignoringDatabase()); }
     // spotless:on
 
     private DatabaseCommands() {}

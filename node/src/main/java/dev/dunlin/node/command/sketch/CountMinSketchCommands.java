@@ -49,7 +49,8 @@ public final class CountMinSketchCommands {
         row("cms.initbydim",  CountMinSketchCommands::initByDim,    WRITE, DENYOOM),
         row("cms.initbyprob", CountMinSketchCommands::initByProb,   WRITE, DENYOOM),
         row("cms.incrby",     CountMinSketchCommands::incrby,       WRITE, DENYOOM),
-        row("cms.merge",      CountMinSketchCommands::merge,        WRITE, DENYOOM),
+        row("cms.merge",      CountMinSketchCommands::merge,        WRITE, DENYOOM)
+                .reaching(Sketches::sources),
         row("cms.query",      CountMinSketchCommands::query,        READONLY),
         row("cms.info",       CountMinSketchCommands::info,         READONLY)); }
     // spotless:on

@@ -3,12 +3,15 @@ package dev.dunlin.node.command.sketch;
 
 import static dev.dunlin.node.command.CommandException.check;
 
+import dev.dunlin.node.acl.Need;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.Flag;
 import dev.dunlin.node.command.Handler;
+import dev.dunlin.node.command.KeySpec;
+import dev.dunlin.node.command.Reach;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.keyspace.SketchType;
 import dev.dunlin.node.keyspace.ValueKind;
@@ -30,7 +33,18 @@ final class Sketches {
 
     /// {@return a row like those that a module of Redis declares: any number of arguments, which the handler checks, and one key}
     static Command row(String name, Handler handler, Flag... flags) {
-        return Command.ofModule(name, handler, flags);
+        String category =
+                switch (name.substring(0, name.indexOf('.'))) {
+                    case "bf" -> "bloom";
+                    case "cf" -> "cuckoo";
+                    case String other -> other;
+                };
+        return Command.ofModule(name, handler, category, flags);
+    }
+
+    /// Visits the keys that a merge reads, which RedisBloom does not declare.
+    static void sources(Args args, Reach.Visitor to) {
+        KeySpec.numbered(2).forEachKey(args, key -> to.name(key, Need.READ));
     }
 
     /// Refuses a command that does not have between `min` and `max` arguments, its name included.

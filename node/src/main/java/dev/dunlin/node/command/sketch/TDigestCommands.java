@@ -42,7 +42,8 @@ public final class TDigestCommands {
         row("tdigest.create",       TDigestCommands::create,        WRITE, DENYOOM),
         row("tdigest.add",          TDigestCommands::add,           WRITE, DENYOOM),
         row("tdigest.reset",        TDigestCommands::reset,         WRITE, DENYOOM),
-        row("tdigest.merge",        TDigestMerge::merge,            WRITE, DENYOOM),
+        row("tdigest.merge",        TDigestMerge::merge,            WRITE, DENYOOM)
+                .reaching(Sketches::sources),
         row("tdigest.info",         TDigestCommands::info,          READONLY),
         row("tdigest.min",          TDigestQueries::min,            READONLY),
         row("tdigest.max",          TDigestQueries::max,            READONLY),

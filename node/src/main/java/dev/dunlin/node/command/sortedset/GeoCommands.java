@@ -8,11 +8,13 @@ import static dev.dunlin.node.command.Flag.READONLY;
 import static dev.dunlin.node.command.Flag.WRITE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.node.acl.Need;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.KeySpec;
+import dev.dunlin.node.command.Reach;
 import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -51,9 +53,11 @@ public final class GeoCommands {
         command("geosearch",             -7,    KeySpec.first("RO", "access"),    GeoSearchCommands::geosearch,   "geo",    READONLY),
         command("geosearchstore",        -8,    List.of(KeySpec.first("OW", "update"), KeySpec.range(2, 0, 1, "RO", "access")),
                                                                                   GeoSearchCommands::geosearchstore, "geo", WRITE, DENYOOM),
-        command("georadius",             -6,    radiusKeys(6),                    GeoSearchCommands::georadius,   "geo",    WRITE, DENYOOM, MOVABLEKEYS),
+        command("georadius",             -6,    radiusKeys(6),                    GeoSearchCommands::georadius,   "geo",    WRITE, DENYOOM, MOVABLEKEYS)
+                .reaching(targets(6)),
         command("georadius_ro",          -6,    KeySpec.first("RO", "access"),    GeoSearchCommands::georadiusRo, "geo",    READONLY),
-        command("georadiusbymember",     -5,    radiusKeys(5),                    GeoSearchCommands::georadiusbymember, "geo", WRITE, DENYOOM, MOVABLEKEYS),
+        command("georadiusbymember",     -5,    radiusKeys(5),                    GeoSearchCommands::georadiusbymember, "geo", WRITE, DENYOOM, MOVABLEKEYS)
+                .reaching(targets(5)),
         command("georadiusbymember_ro",  -5,    KeySpec.first("RO", "access"),    GeoSearchCommands::georadiusbymemberRo, "geo", READONLY)); }
     // spotless:on
 
@@ -268,5 +272,16 @@ public final class GeoCommands {
             text.append(BASE32.charAt((int) (bits >>> (total - BASE32_BITS * i)) & 31));
         }
         return text.append('0').toString();
+    }
+
+    /// The key specifications find the first STORE, but it is the last that counts.
+    private static Reach targets(int options) {
+        return (args, to) -> {
+            for (int i = options; i + 1 < args.count(); i++) {
+                if (args.is(i, "store") || args.is(i, "storedist")) {
+                    to.name(++i, Need.WRITE);
+                }
+            }
+        };
     }
 }

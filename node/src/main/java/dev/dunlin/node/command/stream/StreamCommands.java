@@ -42,7 +42,8 @@ public final class StreamCommands {
         command("xtrim",      -4,    KeySpec.first("RW", "delete"),     xtrim(options),                "stream", WRITE),
         command("xsetid",     -3,    KeySpec.first("RW", "update"),     StreamCommands::xsetid,        "stream", WRITE, DENYOOM, FAST),
         command("xread",      -4,    StreamRead.KEYS,                   StreamReadCommands::xread,     "stream", READONLY, BLOCKING, MOVABLEKEYS),
-        command("xreadgroup", -7,    StreamRead.GROUP_KEYS,             StreamReadCommands::xreadgroup, "stream", WRITE, BLOCKING, MOVABLEKEYS),
+        command("xreadgroup", -7,    StreamRead.GROUP_KEYS,             StreamReadCommands::xreadgroup, "stream", WRITE, BLOCKING, MOVABLEKEYS)
+                .reaching(StreamRead::visitKeys),
         command("xack",       -4,    KeySpec.first("RW", "update"),     StreamPendingCommands::xack,   "stream", WRITE, FAST),
         command("xpending",   -3,    KeySpec.first("RO", "access"),     StreamPendingCommands::xpending, "stream", READONLY),
         command("xclaim",     -6,    KeySpec.first("RW", "update"),     StreamClaimCommands::xclaim,   "stream", WRITE, FAST),

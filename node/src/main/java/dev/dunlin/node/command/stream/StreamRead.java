@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.stream;
 
+import dev.dunlin.node.acl.Need;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.KeySpec;
 import dev.dunlin.node.command.KeyWait;
+import dev.dunlin.node.command.Reach;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.StreamId;
 import java.util.List;
@@ -46,6 +48,17 @@ final class StreamRead {
                 List.of("RO", "access"),
                 new KeySpec.Begin.Keyword("STREAMS", startFrom),
                 new KeySpec.Find.Range(-1, 1, 2));
+    }
+
+    /// Visits the keys of XREADGROUP, which its key specification misses if a group or a consumer is named `streams`.
+    static void visitKeys(Args args, Reach.Visitor to) {
+        int word = 1;
+        while (word < args.count() && !args.is(word, "streams")) {
+            word += args.is(word, "group") ? 3 : 1;
+        }
+        for (int i = 1; i <= (args.count() - word - 1) / 2; i++) {
+            to.name(word + i, Need.READ);
+        }
     }
 
     /// Parses the options up to the list of streams.

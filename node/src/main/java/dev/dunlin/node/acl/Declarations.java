@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.acl;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The users that an ACL file or the `user` lines of a redis.conf declare. No problem that it reports quotes a password.
+final class Declarations {
+    private final Users users;
+    private final Map<String, Rights> declared = new HashMap<>();
+    private long heapBytes;
+
+    private Declarations(Users users) {
+        this.users = users;
+    }
+
+    /// @param lines each a name and its rules
+    static Map<String, Rights> ofConfiguration(List<List<String>> lines, Users users)
+            throws IOException {
+        var all = new Declarations(users);
+        for (List<String> line : lines) {
+            all.add(line, "Error in user declaration '" + line.getFirst() + "'");
+        }
+        return all.declared;
+    }
+
+    /// Unlike Redis, skips comments.
+    static Map<String, Rights> ofFile(String file, String text, Users users) throws IOException {
+        var all = new Declarations(users);
+        String[] lines = text.split("\n", -1);
+        for (int i = 0; i < lines.length; i++) {
+            String place = file + ":" + (i + 1);
+            if (lines[i].length() > Users.RULE_BYTES_MAX) {
+                throw new IOException(place + " is longer than 1 MB");
+            }
+            List<String> words = RuleText.words(lines[i]);
+            if (words.isEmpty() || words.getFirst().startsWith("#")) {
+                continue;
+            }
+            if (!words.getFirst().equals("user") || words.size() < 2) {
+                throw new IOException(
+                        place + " should start with user keyword followed by the username");
+            }
+            all.add(words.subList(1, words.size()), place);
+        }
+        return all.declared;
+    }
+
+    private void add(List<String> words, String place) throws IOException {
+        String name = words.getFirst();
+        try {
+            Rights rights = users.declare(name, words.subList(1, words.size()));
+            if (declared.put(name, rights) != null) {
+                throw new RuleException("Duplicate user '" + name + "'");
+            }
+            heapBytes += name.length() + rights.heapBytes();
+            Users.requireRoom(heapBytes);
+        } catch (RuleException e) {
+            throw new IOException(place + ": " + e.withoutSecrets(), e);
+        }
+    }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.acl;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/// A name with rights. Clients keep the user that they have logged in as, so new rights hold from their next command on.
+///
+/// Thread: owned by the node's loop.
+public final class User {
+    public static final String DEFAULT = "default";
+
+    private final String name;
+    private Rights rights = new Rights(false);
+    private boolean unrestricted;
+
+    User(String name) {
+        this.name = name;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public Rights rights() {
+        return rights;
+    }
+
+    void rights(Rights changed) {
+        rights = changed;
+        unrestricted = changed.selectors().getFirst().allowsEverything();
+    }
+
+    /// {@return whether its commands need no check}
+    public boolean isUnrestricted() {
+        return unrestricted;
+    }
+
+    /// {@return its name and its rules}
+    public List<String> declaration() {
+        return Stream.concat(Stream.of(name), rights.rules().stream()).toList();
+    }
+
+    /// {@return the user as a line of an ACL file}
+    public String line() {
+        return "user " + String.join(" ", declaration());
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.acl;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dunlin.node.config.AccessDirectives;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.config.TextFiles;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Gives [Users] what the configuration says: `user` lines or `aclfile`, and `requirepass` or `requirepass-file`.
+///
+/// In Redis an ACL file makes `requirepass` void, which leaves a server open if the file does not mention `default`. Here `requirepass`
+/// holds whenever `default` would otherwise need no password.
+///
+/// Thread: owned by the node's loop.
+public final class UserSources {
+    private final Users users;
+    private final Settings settings;
+
+    /// Those of `requirepass-file`.
+    private List<String> filePasswords = List.of();
+
+    public UserSources(Users users, Settings settings) {
+        this.users = users;
+        this.settings = settings;
+        settings.onChange(() -> users.defaultPasswords(passwords()), Directives.REQUIRE_PASS);
+    }
+
+    public boolean hasFile() {
+        return !settings.get(AccessDirectives.ACL_FILE).isEmpty();
+    }
+
+    /// Replaces all users by those of the ACL file, or of the configuration if there is none.
+    ///
+    /// @throws IOException saying what is wrong; nothing has changed then
+    public void load() throws IOException {
+        if (hasFile()) {
+            load(TextFiles.read(settings.path(AccessDirectives.ACL_FILE)));
+        } else {
+            replace(Declarations.ofConfiguration(settings.users(), users));
+        }
+    }
+
+    /// Same as [#load()], with the text of the ACL file.
+    public void load(String text) throws IOException {
+        replace(Declarations.ofFile(settings.get(AccessDirectives.ACL_FILE), text, users));
+    }
+
+    private void replace(Map<String, Rights> declared) {
+        Rights ofDefault = declared.getOrDefault(User.DEFAULT, users.everything());
+        boolean keepsItsOwn = ofDefault.needsPassword() && filePasswords.isEmpty();
+        declared.put(User.DEFAULT, keepsItsOwn ? ofDefault : ofDefault.withPasswords(passwords()));
+        users.replace(declared);
+    }
+
+    public void save() throws IOException {
+        TextFiles.replace(
+                settings.path(AccessDirectives.ACL_FILE),
+                users.all().stream().map(user -> user.line() + "\n").collect(Collectors.joining()));
+    }
+
+    /// Takes the lines of `requirepass-file`.
+    public void filePasswords(List<String> passwords) {
+        filePasswords = passwords;
+        users.defaultPasswords(passwords());
+    }
+
+    private List<String> passwords() {
+        String password =
+                new String(settings.get(Directives.REQUIRE_PASS).getBytes(UTF_8), ISO_8859_1);
+        return Stream.concat(Stream.of(password), filePasswords.stream())
+                .filter(each -> !each.isEmpty())
+                .toList();
+    }
+}

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.acl;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// All users of a node. There is always one named `default`, which a client is until it logs in.
+///
+/// Thread: owned by the node's loop.
+public final class Users {
+    private static final long HEAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
+    /// For the rules of one command or line.
+    public static final int RULE_BYTES_MAX = 1 << 20;
+
+    private final Catalog catalog;
+    private final BooleanSupplier allChannels;
+    private final Consumer<Set<User>> onChange;
+    private final Map<String, User> byName = new TreeMap<>();
+    private final User defaultUser = new User(User.DEFAULT);
+    private long heapBytes;
+
+    /// @param allChannels whether a selector begins with all channels (`acl-pubsub-default`)
+    /// @param onChange is told of users that have been deleted or have new rights
+    public Users(Catalog catalog, BooleanSupplier allChannels, Consumer<Set<User>> onChange) {
+        this.catalog = catalog;
+        this.allChannels = allChannels;
+        this.onChange = onChange;
+        byName.put(User.DEFAULT, defaultUser);
+        heapBytes = heapBytes(defaultUser);
+        put(User.DEFAULT, everything());
+    }
+
+    public User defaultUser() {
+        return defaultUser;
+    }
+
+    /// {@return whether a new client must log in first}
+    public boolean requiresAuthentication() {
+        return defaultUser.rights().needsPassword() || !defaultUser.rights().isEnabled();
+    }
+
+    public @Nullable User find(String name) {
+        return byName.get(name);
+    }
+
+    /// {@return all users, by name}
+    public Collection<User> all() {
+        return Collections.unmodifiableCollection(byName.values());
+    }
+
+    /// {@return the user, if it exists, is enabled and has this password}
+    public @Nullable User authenticate(String name, String password) {
+        User user = byName.get(name);
+        return user != null && user.rights().accepts(password) ? user : null;
+    }
+
+    /// Applies all rules or none, to a new user if there is none of that name.
+    public void set(String name, List<String> rules) throws RuleException {
+        User old = byName.get(name);
+        Rights rights =
+                old == null
+                        ? declare(name, rules)
+                        : old.rights().with(rules, catalog, allChannels.getAsBoolean());
+        requireRoom(
+                heapBytes
+                        - (old == null ? 0 : heapBytes(old))
+                        + name.length()
+                        + rights.heapBytes());
+        onChange.accept(Set.of(put(name, rights)));
+    }
+
+    /// {@return the rights that a new user would have}
+    Rights declare(String name, List<String> rules) throws RuleException {
+        if (!RuleText.isWord(name)) {
+            throw new RuleException("Usernames can't contain spaces or null characters");
+        }
+        return new Rights(allChannels.getAsBoolean())
+                .with(rules, catalog, allChannels.getAsBoolean());
+    }
+
+    Rights everything() {
+        return Rights.everything(catalog);
+    }
+
+    static void requireRoom(long bytes) throws RuleException {
+        if (bytes > HEAP_BYTES_MAX) {
+            throw new RuleException(
+                    "The users would take more than an eighth of the Java heap; raise DUNLIN_HEAP");
+        }
+    }
+
+    /// Replaces the passwords of `default`; without any, it needs none.
+    void defaultPasswords(List<String> passwords) {
+        put(User.DEFAULT, defaultUser.rights().withPasswords(passwords));
+    }
+
+    /// Makes these the only users; `default` must be among them.
+    void replace(Map<String, Rights> declared) {
+        delete(byName.keySet().stream().filter(name -> !declared.containsKey(name)).toList());
+        declared.forEach(this::put);
+        onChange.accept(Set.copyOf(byName.values()));
+    }
+
+    /// {@return how many of them existed} `default` must not be among them.
+    public int delete(List<String> names) {
+        Set<User> deleted = new HashSet<>();
+        for (String name : names) {
+            User user = byName.remove(name);
+            if (user != null) {
+                heapBytes -= heapBytes(user);
+                // It may be in the middle of a transaction.
+                user.rights(new Rights(false));
+                deleted.add(user);
+            }
+        }
+        onChange.accept(deleted);
+        return deleted.size();
+    }
+
+    private User put(String name, Rights rights) {
+        User old = byName.get(name);
+        heapBytes -= old == null ? 0 : heapBytes(old);
+        User user = byName.computeIfAbsent(name, User::new);
+        user.rights(rights);
+        heapBytes += heapBytes(user);
+        return user;
+    }
+
+    private static long heapBytes(User user) {
+        return user.name().length() + user.rights().heapBytes();
+    }
+}

@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.dunlin.node.acl.Denial;
+import dev.dunlin.node.acl.DenialLog;
+import dev.dunlin.node.acl.User;
+import dev.dunlin.node.acl.UserSources;
+import dev.dunlin.node.acl.Users;
+import dev.dunlin.node.config.AccessDirectives;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.resp.RespError;
+import org.jspecify.annotations.Nullable;
+
+/// Logs clients in, and checks their commands against the rights of their users.
+///
+/// Thread: owned by the node's loop.
+public final class AccessControl {
+    private final CommandContext ctx;
+    private final Users users;
+    private final UserSources sources;
+    private final DenialLog log = new DenialLog();
+    private final CheckedCall call;
+
+    AccessControl(CommandContext ctx) {
+        this.ctx = ctx;
+        Settings settings = ctx.services().settings();
+        users =
+                new Users(
+                        ctx.services().commands().catalog(),
+                        () ->
+                                settings.get(AccessDirectives.ACL_PUBSUB_DEFAULT)
+                                        .equals("allchannels"),
+                        changed -> Revocation.enforce(ctx, changed));
+        sources = new UserSources(users, settings);
+        call = new CheckedCall(ctx.keyspace().databases());
+    }
+
+    public Users users() {
+        return users;
+    }
+
+    public UserSources sources() {
+        return sources;
+    }
+
+    public DenialLog log() {
+        return log;
+    }
+
+    /// {@return whose rights hold for a client, or for the script that it runs}
+    User userOf(Client client) {
+        User user = client.sender().login();
+        return user == null ? users.defaultUser() : user;
+    }
+
+    /// {@return whether the client must log in before it may do anything else}
+    public boolean mustLogIn(Client client) {
+        return !client.authenticated() && users.requiresAuthentication();
+    }
+
+    /// Logs in the client whose command is running.
+    ///
+    /// @param name position of the user's name, 0 for `default`
+    /// @throws CommandException WRONGPASS; the client remains the user that it was
+    public void logIn(Args args, int name, int password) {
+        String userName = name == 0 ? User.DEFAULT : args.bytesAsText(name, Users.RULE_BYTES_MAX);
+        User user = users.authenticate(userName, args.bytesAsText(password, Users.RULE_BYTES_MAX));
+        if (user == null) {
+            note(
+                    ctx.client(),
+                    new DenialLog.Event(
+                            Denial.Reason.AUTH,
+                            context(ctx.client()),
+                            shown(args, 0),
+                            name == 0 ? userName : shown(args, name)));
+            throw new CommandException(RespError.WRONG_PASS);
+        }
+        ctx.client().logIn(user);
+    }
+
+    /// {@return why the client may not run or queue a command, or null when it may}
+    public @Nullable RespError refusal(Client client, Command command, Args args) {
+        if (isUnrestricted(client)) {
+            return null;
+        }
+        Transaction transaction = client.transaction();
+        Denial denial =
+                checkAndNote(client, command, args, transaction.database(client.database()));
+        if (denial != null) {
+            String text =
+                    switch (denial.reason()) {
+                        case KEY -> "No permissions to access a key";
+                        case CHANNEL -> "No permissions to access a channel";
+                        case DATABASE -> "No permissions to access database";
+                        case COMMAND, AUTH -> explain(denial, userOf(client), command, args);
+                    };
+            return RespError.ofBytes(
+                    (client.isScript() ? "ERR ACL failure in script: " : "NOPERM ") + text);
+        }
+        if (transaction.isOpen() && command.name().equals("select")) {
+            transaction.selects(call.databaseAt(args, 1));
+        }
+        return null;
+    }
+
+    /// {@return why a command that was queued may not run any more, or null when it may}
+    @Nullable RespError refusalInExec(Client client, Command command, Args args) {
+        Denial denial =
+                isUnrestricted(client)
+                        ? null
+                        : checkAndNote(client, command, args, client.database());
+        if (denial == null) {
+            return null;
+        }
+        return RespError.of(
+                "NOPERM ACLs rules changed between the moment the transaction was accumulated and the EXEC call. This command is no longer allowed for the following reason: no permission"
+                        + switch (denial.reason()) {
+                            case COMMAND -> " to execute the command or subcommand";
+                            case KEY -> " to touch the specified keys";
+                            case CHANNEL -> " to access one of the channels used as arguments";
+                            case DATABASE, AUTH -> "";
+                        });
+    }
+
+    /// {@return whether the client could run a command; nothing is logged}
+    public boolean allows(Client client, Command command, Args args) {
+        return isUnrestricted(client)
+                || userOf(client).rights().check(call.of(command, args, client.database())) == null;
+    }
+
+    /// {@return why a user could not run a command in the current database, or null; nothing is logged}
+    public @Nullable String dryRun(User user, Command command, Args args) {
+        Denial denial = user.rights().check(call.of(command, args, ctx.client().database()));
+        return denial == null ? null : explain(denial, user, command, args);
+    }
+
+    /// {@return whether the running command may read keys that it does not name}
+    public boolean readsAllKeys(Args args) {
+        Client client = ctx.client();
+        if (isUnrestricted(client)) {
+            return true;
+        }
+        Command command = requireNonNull(ctx.services().commands().find(args));
+        return userOf(client).rights().readsAllKeys(call.of(command, args, client.database()));
+    }
+
+    private boolean isUnrestricted(Client client) {
+        return userOf(client).isUnrestricted() || client.fromPrimary();
+    }
+
+    private @Nullable Denial checkAndNote(Client client, Command command, Args args, int database) {
+        User user = userOf(client);
+        Denial denial = user.rights().check(call.of(command, args, database));
+        if (denial != null) {
+            String object =
+                    denial.argument() == 0 ? command.name() : shown(args, denial.argument());
+            note(
+                    client,
+                    new DenialLog.Event(denial.reason(), context(client), object, user.name()));
+        }
+        return denial;
+    }
+
+    private void note(Client client, DenialLog.Event event) {
+        log.add(
+                event,
+                ClientLine.describe(client.sender(), ctx.clockMs()),
+                ctx.clockMs(),
+                ctx.nowMs(),
+                ctx.services().settings().get(AccessDirectives.ACL_LOG_MAX_LEN));
+    }
+
+    private static String context(Client client) {
+        return client.isScript() ? "lua" : client.transaction().isOpen() ? "multi" : "toplevel";
+    }
+
+    private static String explain(Denial denial, User user, Command command, Args args) {
+        String object = shown(args, denial.argument());
+        return "User "
+                + user.name()
+                + " has no permissions to "
+                + switch (denial.reason()) {
+                    case KEY -> "access the '" + object + "' key";
+                    case CHANNEL -> "access the '" + object + "' channel";
+                    case DATABASE -> "access database " + object;
+                    case COMMAND, AUTH -> "run the '" + command.name() + "' command";
+                };
+    }
+
+    private static String shown(Args args, int argument) {
+        return args.bytesAsText(argument, DenialLog.NAME_BYTES_MAX);
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.config;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/// Reads and replaces the files that people edit: redis.conf, the ACL file, passwords. A text has one character for each byte.
+public final class TextFiles {
+    private static final int BYTES_MAX = 16 << 20;
+
+    private TextFiles() {}
+
+    /// {@return the text, see [ConfigText]}
+    ///
+    /// @throws IOException whose message names the file and the reason
+    public static String read(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+            if (bytes.length > BYTES_MAX) {
+                throw new IOException("it is larger than 16 MB");
+            }
+            return ConfigText.of(bytes);
+        } catch (IOException e) {
+            String reason =
+                    switch (e) {
+                        case NoSuchFileException _ -> "No such file or directory";
+                        case AccessDeniedException _ -> "Permission denied";
+                        default -> e.getMessage();
+                    };
+            throw new IOException("'" + file + "': " + reason, e);
+        }
+    }
+
+    /// Replaces a file, at once or not at all. It keeps its permissions, because it may hold passwords; a new one is for its owner alone.
+    public static void replace(Path file, String text) throws IOException {
+        boolean exists = Files.exists(file);
+        Path real = exists ? file.toRealPath() : file.toAbsolutePath();
+        Path temporary =
+                real.resolveSibling(real.getFileName() + "." + ProcessHandle.current().pid());
+        // In a container the process has the same id after each start, so a crash may have left it.
+        Files.deleteIfExists(temporary);
+        Files.createFile(
+                temporary,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        try {
+            Files.writeString(temporary, text, ISO_8859_1, StandardOpenOption.SYNC);
+            if (exists) {
+                Files.setPosixFilePermissions(temporary, Files.getPosixFilePermissions(real));
+            }
+            Files.move(temporary, real, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+        try (FileChannel directory = FileChannel.open(real.getParent())) {
+            directory.force(true);
+        }
+    }
+}

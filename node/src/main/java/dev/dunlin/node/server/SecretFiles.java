@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dunlin.node.acl.UserSources;
+import dev.dunlin.node.config.AccessDirectives;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.Setting;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.config.TextFiles;
+import dev.dunlin.node.loop.NodeLoop;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads the files with passwords and users at the start, and again twice a second, so that they can be renewed without a restart. A file that
+/// has become unusable changes nothing, and the log says so once.
+///
+/// Thread: owned by the node's loop; after the start, files are read in the background.
+final class SecretFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(SecretFiles.class);
+    private static final long EVERY_MS = 500;
+
+    @FunctionalInterface
+    private interface Use {
+        void take(String text) throws IOException;
+    }
+
+    private final NodeLoop loop;
+    private final Settings settings;
+    private final Executor background;
+
+    SecretFiles(NodeLoop loop, Settings settings, Executor background) {
+        this.loop = loop;
+        this.settings = settings;
+        this.background = background;
+    }
+
+    /// Must be called before the node serves.
+    ///
+    /// @throws IOException when the users or a password cannot be read; the node must not start without them
+    void start(UserSources users) throws IOException {
+        List<Watched> files = new ArrayList<>();
+        open(AccessDirectives.REQUIRE_PASS_FILE, text -> users.filePasswords(passwords(text)))
+                .ifPresent(files::add);
+        open(AccessDirectives.MASTER_AUTH_FILE, text -> masterAuth(passwords(text).getFirst()))
+                .ifPresent(files::add);
+        open(AccessDirectives.ACL_FILE, users::load)
+                .filter(_ -> settings.get(AccessDirectives.ACL_FILE_AUTO_RELOAD))
+                .ifPresent(files::add);
+        if (!users.hasFile()) {
+            users.load();
+        }
+        files.forEach(Watched::readLater);
+    }
+
+    private Optional<Watched> open(Setting<String> directive, Use use) throws IOException {
+        if (settings.get(directive).isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            Path path = settings.path(directive);
+            String text = TextFiles.read(path);
+            use.take(text);
+            return Optional.of(new Watched(path, use, text));
+        } catch (IOException e) {
+            throw new IOException(directive.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static List<String> passwords(String text) throws IOException {
+        List<String> lines =
+                text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+        if (lines.isEmpty()) {
+            throw new IOException("the file has no password in it");
+        }
+        return lines;
+    }
+
+    private void masterAuth(String bytes) throws IOException {
+        try {
+            settings.change(
+                    List.of(
+                            new Settings.Change(
+                                    Directives.MASTER_AUTH,
+                                    Directives.MASTER_AUTH.name(),
+                                    new String(bytes.getBytes(ISO_8859_1), UTF_8))));
+        } catch (Settings.RefusedException e) {
+            throw new IOException(e.reason(), e);
+        }
+    }
+
+    private final class Watched {
+        private final Path path;
+        private final Use use;
+
+        // What was read last, and what was last tried.
+        private String read;
+        private String tried;
+
+        private String problem = "";
+
+        Watched(Path path, Use use, String text) {
+            this.path = path;
+            this.use = use;
+            this.read = text;
+            this.tried = text;
+        }
+
+        void readLater() {
+            loop.submitAfter(EVERY_MS, () -> background.execute(this::read));
+        }
+
+        /// In the background.
+        private void read() {
+            try {
+                String text = TextFiles.read(path);
+                loop.offer(() -> take(text));
+            } catch (IOException e) {
+                loop.offer(() -> failed(String.valueOf(e.getMessage())));
+            }
+            loop.offer(this::readLater);
+        }
+
+        /// A text counts when it was read twice and is not empty: an ACL file that is half written could leave `default` open.
+        private void take(String text) {
+            boolean steady = text.equals(read);
+            read = text;
+            if (!steady || text.equals(tried)) {
+                return;
+            }
+            tried = text;
+            if (text.isEmpty()) {
+                failed("the file is empty");
+                return;
+            }
+            try {
+                use.take(text);
+                problem = "";
+                LOG.info("file read again file={}", path);
+            } catch (IOException e) {
+                failed(String.valueOf(e.getMessage()));
+            }
+        }
+
+        private void failed(String reason) {
+            if (!problem.equals(reason)) {
+                problem = reason;
+                LOG.warn(
+                        "file not usable, its last content still holds file={} reason=\"{}\"",
+                        path,
+                        reason);
+            }
+        }
+    }
+}
