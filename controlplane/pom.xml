@@ -12,6 +12,7 @@
   <description>The gRPC service that plans and runs changes to the cluster.</description>
 
   <properties>
+    <prometheus.version>1.4.3</prometheus.version>
     <protobuf.sources>${project.build.directory}/generated-sources/protobuf</protobuf.sources>
   </properties>
 
@@ -19,7 +20,7 @@
     <dependency>
       <groupId>dev.dunlin</groupId>
       <artifactId>dunlin-clusterbus</artifactId>
-      <!-- Only the words in clusterbus.model are used here; its transport stays with the nodes. -->
+      <!-- Only clusterbus.model and clusterbus.tls are used here; its transport stays with the nodes. -->
       <exclusions>
         <exclusion>
           <groupId>io.netty</groupId>
@@ -99,7 +100,21 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>jul-to-slf4j</artifactId>
+      <version>${slf4j.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-core</artifactId>
+      <version>${prometheus.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+      <version>${prometheus.version}</version>
     </dependency>
   </dependencies>
 
@@ -179,4 +194,30 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Ports and certificates for tests; the launchers build without any tests, so there is no such jar then. -->
+    <profile>
+      <id>testkit</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.dunlin</groupId>
+          <artifactId>dunlin-clusterbus</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -10,4 +10,8 @@
   <root level="${DUNLIN_LOG_LEVEL:-ERROR}">
     <appender-ref ref="stderr"/>
   </root>
+  <!-- At lower levels these print what they send, secrets included. -->
+  <logger name="io.lettuce" level="ERROR"/>
+  <logger name="io.netty" level="ERROR"/>
+  <logger name="io.grpc" level="ERROR"/>
 </configuration>

@@ -15,6 +15,11 @@ public final class CliException extends RuntimeException {
         this.nextCommand = nextCommand;
     }
 
+    /// {@return the error for options or files that are wrong}
+    public static CliException usage(String what, String nextCommand) {
+        return new CliException(ExitCode.USAGE, what, "nothing was changed", nextCommand);
+    }
+
     public ExitCode exitCode() {
         return exitCode;
     }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli;
 
+import dev.dunlin.clusterbus.tls.TlsMaterial;
 import dev.dunlin.controlplane.InProcessControlPlane;
+import dev.dunlin.controlplane.secrets.NodeLogin;
 import dev.dunlin.controlplane.v1.CheckServiceGrpc;
 import dev.dunlin.controlplane.v1.ClusterServiceGrpc;
 import dev.dunlin.controlplane.v1.ErrorDetail;
@@ -14,13 +16,19 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// A connection to a control plane: to a running one, or to one inside this process.
@@ -40,21 +48,38 @@ public final class Connection implements AutoCloseable {
     private final Channel channel;
     private final AutoCloseable owner;
     private final boolean inProcess;
+    private final boolean tls;
 
-    private Connection(String name, Channel channel, AutoCloseable owner, boolean inProcess) {
+    private Connection(
+            String name, Channel channel, AutoCloseable owner, boolean inProcess, boolean tls) {
         this.name = name;
         this.channel = channel;
         this.owner = owner;
         this.inProcess = inProcess;
+        this.tls = tls;
     }
 
     /// Connects to the control plane at `HOST:PORT`; errors show on the first call.
-    public static Connection toServer(String target) {
-        ManagedChannel channel =
+    public static Connection toServer(String target, Pass pass) {
+        var builder =
                 NettyChannelBuilder.forTarget("dns:///" + target)
-                        .usePlaintext()
-                        .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                        .build();
+                        .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
+        if (pass.tls() == null) {
+            builder.usePlaintext();
+        } else {
+            builder.sslContext(sslContext(pass.tls()));
+        }
+        if (!pass.serverName().isEmpty()) {
+            builder.overrideAuthority(pass.serverName());
+        }
+        if (!pass.token().isEmpty()) {
+            var headers = new Metadata();
+            headers.put(
+                    Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
+                    "Bearer " + pass.token());
+            builder.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
+        }
+        ManagedChannel channel = builder.build();
         return new Connection(
                 target,
                 channel,
@@ -62,16 +87,27 @@ public final class Connection implements AutoCloseable {
                     channel.shutdownNow();
                     boolean _ = channel.awaitTermination(1, TimeUnit.SECONDS);
                 },
-                false);
+                false,
+                pass.tls() != null);
+    }
+
+    private static SslContext sslContext(TlsMaterial tls) {
+        var builder =
+                SslContextBuilder.forClient()
+                        .keyManager(tls.keyManagers())
+                        .trustManager(tls.trustManagers());
+        try {
+            return GrpcSslContexts.configure(builder, SslProvider.JDK).build();
+        } catch (SSLException e) {
+            throw new IllegalStateException("the JDK refuses certificates that it has read", e);
+        }
     }
 
     /// Runs a control plane in this process over the cluster that `seed` belongs to.
-    public static Connection inProcess(String seed, Path dataDirectory, Login login) {
+    public static Connection inProcess(String seed, Path dataDirectory, NodeLogin login) {
         try {
-            var controlPlane =
-                    InProcessControlPlane.start(
-                            dataDirectory, List.of(seed), login.user(), login.password());
-            return new Connection(seed, controlPlane.channel(), controlPlane, true);
+            var controlPlane = InProcessControlPlane.start(dataDirectory, List.of(seed), login);
+            return new Connection(seed, controlPlane.channel(), controlPlane, true, false);
         } catch (IllegalArgumentException e) {
             throw new CliException(
                     ExitCode.USAGE,
@@ -142,7 +178,8 @@ public final class Connection implements AutoCloseable {
         ErrorDetail detail = detail(e);
         Status.Code code = e.getStatus().getCode();
         if (detail == null) {
-            return withoutDetail(e, code);
+            return TlsTrouble.explain(name, e.getStatus(), tls)
+                    .orElseGet(() -> withoutDetail(e, code));
         }
         ExitCode exitCode =
                 switch (code) {

@@ -4,6 +4,7 @@ package dev.dunlin.cli;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Where this run of clusterctl takes place.
 ///
@@ -29,6 +30,14 @@ public record Environment(Path workingDirectory, Path home, Map<String, String> 
     /// {@return the variable, or an empty string}
     public String variable(String name) {
         return variables.getOrDefault(name, "");
+    }
+
+    /// {@return the file that an option names, else the one that the variable names, else null}
+    public @Nullable Path file(@Nullable Path option, String variable) {
+        if (option != null) {
+            return workingDirectory.resolve(option);
+        }
+        return variable(variable).isEmpty() ? null : workingDirectory.resolve(variable(variable));
     }
 
     /// {@return the directory of the local cluster, whether it exists or not}

@@ -22,6 +22,10 @@ class ArchitectureTest {
                             resideInAPackage("dev.dunlin..")
                                     .and(not(resideInAPackage("dev.dunlin.cli..")))
                                     .and(not(resideInAPackage("dev.dunlin.controlplane.v1..")))
+                                    // Both ends read their files of secrets in the same way.
+                                    .and(not(resideInAPackage("dev.dunlin.clusterbus.tls")))
+                                    .and(not(resideInAPackage("dev.dunlin.controlplane.secrets")))
+                                    .and(not(name("dev.dunlin.controlplane.access.Tokens")))
                                     .and(
                                             not(
                                                     name(

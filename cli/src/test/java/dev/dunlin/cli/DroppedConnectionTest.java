@@ -4,7 +4,7 @@ package dev.dunlin.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.controlplane.ControlPlane;
-import dev.dunlin.controlplane.nodeclient.Credentials;
+import dev.dunlin.controlplane.Options;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
@@ -14,11 +14,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -90,13 +89,16 @@ class DroppedConnectionTest {
         var end = new CompletableFuture<Status>();
         try (var controlPlane =
                         ControlPlane.listen(
-                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                                temp,
-                                List.of(),
-                                Credentials.NONE,
+                                Options.parse(
+                                        Map.of(),
+                                        "--listen",
+                                        "127.0.0.1:0",
+                                        "--data-dir",
+                                        temp.toString()),
                                 Optional.empty());
                 var way = new Way(controlPlane.port());
-                var connection = Connection.toServer("127.0.0.1:" + way.server.getLocalPort())) {
+                var connection =
+                        Connection.toServer("127.0.0.1:" + way.server.getLocalPort(), Pass.NONE)) {
             HealthGrpc.newStub(connection.channel())
                     .watch(
                             HealthCheckRequest.getDefaultInstance(),

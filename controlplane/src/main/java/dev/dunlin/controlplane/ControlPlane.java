@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane;
 
+import dev.dunlin.controlplane.grpc.CallMetrics;
 import dev.dunlin.controlplane.grpc.CheckService;
 import dev.dunlin.controlplane.grpc.ClusterService;
 import dev.dunlin.controlplane.grpc.FailoverService;
+import dev.dunlin.controlplane.grpc.Gate;
 import dev.dunlin.controlplane.grpc.NodeService;
 import dev.dunlin.controlplane.grpc.PlanService;
 import dev.dunlin.controlplane.grpc.WorkflowService;
@@ -11,9 +13,17 @@ import dev.dunlin.controlplane.nodeclient.ClusterReader;
 import dev.dunlin.controlplane.nodeclient.Credentials;
 import dev.dunlin.controlplane.nodeclient.LettuceNodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
+import dev.dunlin.controlplane.observe.ClusterMetrics;
+import dev.dunlin.controlplane.observe.Gauges;
+import dev.dunlin.controlplane.observe.HttpPages;
+import dev.dunlin.controlplane.observe.Lookout;
+import dev.dunlin.controlplane.observe.SecretMetrics;
+import dev.dunlin.controlplane.observe.WorkflowMetrics;
 import dev.dunlin.controlplane.reconcile.Layout;
 import dev.dunlin.controlplane.reconcile.Platform;
 import dev.dunlin.controlplane.reconcile.Reconciler;
+import dev.dunlin.controlplane.secrets.NodeLogin;
+import dev.dunlin.controlplane.secrets.Renewals;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.KnownNodes;
@@ -25,10 +35,9 @@ import dev.dunlin.controlplane.workflow.WorkflowStore;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
-import io.grpc.inprocess.InProcessServerBuilder;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -38,6 +47,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Puts the control plane together. Read it from top to bottom to see how it starts.
 ///
@@ -45,7 +55,6 @@ import java.util.concurrent.TimeUnit;
 /// the journal, and the nodes know the rest.
 public final class ControlPlane implements AutoCloseable {
     private static final long STOP_SECONDS = 2;
-    private static final long KEEP_ALIVE_SECONDS = 20;
 
     /// Far more than any request needs.
     private static final int MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
@@ -57,6 +66,10 @@ public final class ControlPlane implements AutoCloseable {
     private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
     private final Server server;
     private final Optional<Reconciler> reconciler;
+    private final Renewals renewals;
+    private @Nullable Lookout lookout;
+    private @Nullable HttpPages pages;
+    private volatile boolean ready;
 
     /// What is needed to keep a cluster in its wanted state: the layout, and the platform that runs its nodes.
     public record Upkeep(Layout layout, Platform platform) {}
@@ -64,10 +77,14 @@ public final class ControlPlane implements AutoCloseable {
     private ControlPlane(
             Path dataDirectory,
             List<HostPort> seeds,
-            Credentials credentials,
-            ServerBuilder<?> builder,
+            NodeLogin login,
+            Door door,
+            Renewals renewals,
+            @Nullable InetSocketAddress httpAddress,
             Optional<Upkeep> upkeep)
             throws IOException {
+        this.renewals = renewals;
+        var credentials = Credentials.of(login, renewals);
         Files.createDirectories(dataDirectory);
         store = new WorkflowStore(dataDirectory.resolve("workflows"));
         client = new LettuceNodeClient(credentials);
@@ -96,6 +113,7 @@ public final class ControlPlane implements AutoCloseable {
                                 wanted.platform(),
                                 Pacer.SYSTEM,
                                 Executors::newVirtualThreadPerTaskExecutor));
+        var gate = new Gate(door.rules());
         List<BindableService> services =
                 List.of(
                         new ClusterService(
@@ -104,50 +122,68 @@ public final class ControlPlane implements AutoCloseable {
                                 () -> reconciler.map(Reconciler::status).orElse("")),
                         new NodeService(changes),
                         new PlanService(changes),
-                        new WorkflowService(changes, runner),
+                        new WorkflowService(changes, runner, gate),
                         new FailoverService(changes),
                         new CheckService(changes, runner),
                         health.getHealthService(),
                         ProtoReflectionServiceV1.newInstance());
-        services.forEach(builder::addService);
+        ServerBuilder<?> builder = door.builder();
+        services.stream().map(gate::guard).forEach(builder::addService);
+        if (httpAddress != null) {
+            var registry = new PrometheusRegistry();
+            pages = new HttpPages(httpAddress, registry, () -> ready);
+            lookout = new Lookout(changes, runner);
+            var gauges = new Gauges(registry);
+            ClusterMetrics.register(gauges, lookout);
+            WorkflowMetrics.register(gauges, runner);
+            SecretMetrics.register(gauges, renewals, door.tls(), credentials.tls());
+            builder.addStreamTracerFactory(new CallMetrics(registry));
+        }
         server = builder.executor(calls).maxInboundMessageSize(MESSAGE_BYTES_MAX).build();
         runner.resume();
         server.start();
         reconciler.ifPresent(Reconciler::start);
+        ready = true;
     }
 
-    /// Starts a control plane that listens on `address`.
+    /// Starts a control plane that listens where `options` say.
     ///
-    /// Throws [IOException] when the port is taken, or another control plane uses the directory.
-    public static ControlPlane listen(
-            InetSocketAddress address,
-            Path dataDirectory,
-            List<HostPort> seeds,
-            Credentials credentials,
-            Optional<Upkeep> upkeep)
-            throws IOException {
-        return new ControlPlane(
-                dataDirectory,
-                seeds,
-                credentials,
-                NettyServerBuilder.forAddress(address)
-                        // A watch over a connection that was dropped silently has to end on both
-                        // sides.
-                        .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                        .permitKeepAliveTime(KEEP_ALIVE_SECONDS / 2, TimeUnit.SECONDS),
-                upkeep);
+    /// Throws [IOException] when a port is taken, a file is unusable, or another control plane uses the directory.
+    public static ControlPlane listen(Options options, Optional<Upkeep> upkeep) throws IOException {
+        var renewals = new Renewals();
+        try {
+            return new ControlPlane(
+                    options.dataDirectory(),
+                    options.seeds(),
+                    options.login(),
+                    Door.of(options, renewals),
+                    renewals,
+                    options.httpListen(),
+                    upkeep);
+        } catch (IOException e) {
+            renewals.close();
+            throw e;
+        }
     }
 
     /// Starts a control plane that only this process can reach, under `name`.
     static ControlPlane inProcess(
-            String name, Path dataDirectory, List<HostPort> seeds, Credentials credentials)
+            String name, Path dataDirectory, List<HostPort> seeds, NodeLogin login)
             throws IOException {
-        return new ControlPlane(
-                dataDirectory,
-                seeds,
-                credentials,
-                InProcessServerBuilder.forName(name),
-                Optional.empty());
+        var renewals = new Renewals();
+        try {
+            return new ControlPlane(
+                    dataDirectory,
+                    seeds,
+                    login,
+                    Door.inProcess(name),
+                    renewals,
+                    null,
+                    Optional.empty());
+        } catch (IOException e) {
+            renewals.close();
+            throw e;
+        }
     }
 
     /// {@return the port it listens on, -1 in-process}
@@ -163,7 +199,11 @@ public final class ControlPlane implements AutoCloseable {
     /// Stops. Running workflows are resumed at the next start.
     @Override
     public void close() {
+        ready = false;
         health.enterTerminalState();
+        if (lookout != null) {
+            lookout.close();
+        }
         reconciler.ifPresent(Reconciler::close);
         runner.close();
         server.shutdown();
@@ -177,6 +217,10 @@ public final class ControlPlane implements AutoCloseable {
         }
         calls.shutdownNow();
         client.close();
+        renewals.close();
+        if (pages != null) {
+            pages.close();
+        }
         try {
             store.close();
         } catch (IOException e) {

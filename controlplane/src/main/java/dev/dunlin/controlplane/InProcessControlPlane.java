@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane;
 
-import dev.dunlin.controlplane.nodeclient.Credentials;
+import dev.dunlin.controlplane.secrets.NodeLogin;
 import dev.dunlin.controlplane.topology.HostPort;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/// A control plane inside the calling process, for clusters that have none of their own. Other modules may use this class and the
-/// generated stubs, and nothing else of this module.
+/// A control plane inside the calling process, for clusters that have none of their own. Other modules may use this class, the
+/// generated stubs and the readers of passwords and tokens, and nothing else of this module.
 ///
 /// It has the same services, reached through [#channel]. Its journal is in the given directory, so an interrupted workflow is
 /// resumed the next time that directory is used.
@@ -28,14 +28,10 @@ public final class InProcessControlPlane implements AutoCloseable {
 
     /// Starts it over the cluster that one of `seeds` (`HOST:PORT`) belongs to.
     ///
-    /// @param user empty for the user `default`
-    /// @param password that of the nodes, empty when they want none
-    ///
     /// Throws `IllegalArgumentException` for a seed that is not an address, and [IOException] when another
     /// control plane uses the directory.
     public static InProcessControlPlane start(
-            Path dataDirectory, List<String> seeds, String user, String password)
-            throws IOException {
+            Path dataDirectory, List<String> seeds, NodeLogin login) throws IOException {
         var addresses = new ArrayList<HostPort>();
         for (String seed : seeds) {
             HostPort address = HostPort.parse(seed);
@@ -45,9 +41,7 @@ public final class InProcessControlPlane implements AutoCloseable {
             addresses.add(address);
         }
         String name = "dunlin-" + UUID.randomUUID();
-        var controlPlane =
-                ControlPlane.inProcess(
-                        name, dataDirectory, addresses, new Credentials(user, password));
+        var controlPlane = ControlPlane.inProcess(name, dataDirectory, addresses, login);
         return new InProcessControlPlane(
                 controlPlane, InProcessChannelBuilder.forName(name).build());
     }

@@ -4,7 +4,6 @@ package dev.dunlin.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.dunlin.controlplane.nodeclient.Credentials;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.v1.ClusterServiceGrpc;
 import dev.dunlin.controlplane.v1.CreateClusterRequest;
@@ -29,13 +28,13 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,10 +62,14 @@ class ControlPlaneTest {
 
     private ControlPlane listen(List<HostPort> seeds) throws IOException {
         return ControlPlane.listen(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                temp,
-                seeds,
-                Credentials.NONE,
+                Options.parse(
+                        Map.of(),
+                        "--listen",
+                        "127.0.0.1:0",
+                        "--data-dir",
+                        temp.toString(),
+                        "--seeds",
+                        seeds.stream().map(HostPort::toString).collect(Collectors.joining(","))),
                 Optional.empty());
     }
 

@@ -35,7 +35,6 @@ import picocli.CommandLine.Parameters;
 final class AddNodeCommand implements Callable<Integer> {
     private final Session session;
 
-    @Mixin CommonOptions common = new CommonOptions();
     @Mixin MoveOptions change = new MoveOptions();
     @Mixin NodeOptions node = new NodeOptions();
 
@@ -58,6 +57,8 @@ final class AddNodeCommand implements Callable<Integer> {
 
     @Option(names = "--rebalance", description = "Give the new primary its share of the slots.")
     boolean rebalance;
+
+    @Mixin CommonOptions common = new CommonOptions();
 
     AddNodeCommand(Session session) {
         this.session = session;

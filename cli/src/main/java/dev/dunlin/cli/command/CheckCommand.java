@@ -30,8 +30,6 @@ import picocli.CommandLine.Option;
 final class CheckCommand implements Callable<Integer> {
     private final Session session;
 
-    @Mixin CommonOptions common = new CommonOptions();
-
     /// What makes the exit status 5: any warning; a node or replica that is missing, or open slots; only errors.
     enum FailOn {
         WARN,
@@ -52,6 +50,8 @@ final class CheckCommand implements Callable<Integer> {
                     "warn, degraded (a node or replica is missing, or worse) or error. Default:"
                             + " ${DEFAULT-VALUE}.")
     FailOn failOn = FailOn.DEGRADED;
+
+    @Mixin CommonOptions common = new CommonOptions();
 
     CheckCommand(Session session) {
         this.session = session;

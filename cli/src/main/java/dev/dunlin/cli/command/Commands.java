@@ -30,7 +30,7 @@ public final class Commands {
                 "  clusterctl COMMAND --help            every command explains itself",
                 "",
                 "Exit status: 0 done, 1 failed, 2 usage, 3 not found, 4 precondition or stale",
-                "  plan, 5 findings, 6 timed out, 7 password missing or wrong, 8 cancelled,",
+                "  plan, 5 findings, 6 timed out, 7 access denied, 8 cancelled,",
                 "  9 no control plane, 10 needs a yes, 130 Ctrl-C"
             })
     static final class Root {}

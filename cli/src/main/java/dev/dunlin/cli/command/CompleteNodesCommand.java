@@ -63,8 +63,13 @@ final class CompleteNodesCommand implements Callable<Integer> {
     private List<String> names() {
         var where = new CommonOptions();
         where.server = value("--server");
-        String directory = value("--dir");
-        where.directory = directory == null ? null : Path.of(directory);
+        where.directory = path("--dir");
+        where.pass.tokenFile = path("--token-file");
+        where.pass.tls = words.contains("--tls");
+        where.pass.ca = path("--tls-ca");
+        where.pass.certificate = path("--tls-cert");
+        where.pass.key = path("--tls-key");
+        where.pass.serverName = value("--tls-server-name");
         try (Connection connection = session.connect(where)) {
             return NodeServiceGrpc.newBlockingStub(connection.channel())
                     .withDeadlineAfter(PATIENCE_MS, TimeUnit.MILLISECONDS)
@@ -75,6 +80,11 @@ final class CompleteNodesCommand implements Callable<Integer> {
                     .filter(PLAIN)
                     .toList();
         }
+    }
+
+    private @Nullable Path path(String option) {
+        String text = value(option);
+        return text == null ? null : Path.of(text);
     }
 
     /// {@return what was typed after the option or with it, null if nothing was}

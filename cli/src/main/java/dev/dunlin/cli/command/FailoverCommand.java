@@ -29,7 +29,6 @@ import picocli.CommandLine.Parameters;
 final class FailoverCommand implements Callable<Integer> {
     private final Session session;
 
-    @Mixin CommonOptions common = new CommonOptions();
     @Mixin ChangeOptions change = new ChangeOptions();
 
     @Parameters(
@@ -44,6 +43,8 @@ final class FailoverCommand implements Callable<Integer> {
             names = "--accept-data-loss",
             description = "Needed with --force: writes that the replica lacks are lost.")
     boolean acceptDataLoss;
+
+    @Mixin CommonOptions common = new CommonOptions();
 
     FailoverCommand(Session session) {
         this.session = session;

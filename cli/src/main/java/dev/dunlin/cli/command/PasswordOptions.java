@@ -2,11 +2,12 @@
 package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.Environment;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.Login;
+import dev.dunlin.clusterbus.tls.TlsFiles;
+import dev.dunlin.controlplane.secrets.NodeLogin;
+import dev.dunlin.controlplane.secrets.Passwords;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -17,7 +18,7 @@ final class PasswordOptions {
             names = "--password-file",
             paramLabel = "FILE",
             description =
-                    "The nodes' password is its first line. Default: $DUNLIN_PASSWORD, else"
+                    "Holds the nodes' password; further lines are tried in turn. Default: $DUNLIN_PASSWORD, else"
                             + " $REDISCLI_AUTH.")
     @Nullable Path file;
 
@@ -35,28 +36,34 @@ final class PasswordOptions {
         return file != null || ask || user != null;
     }
 
-    Login login(Session session) {
+    /// {@return whether the password is meant for Dunlin; REDISCLI_AUTH may be set for another server}
+    boolean isOwn(Environment environment) {
+        return file != null || ask || !environment.variable("DUNLIN_PASSWORD").isEmpty();
+    }
+
+    /// {@return the login, whose password is the first of the file if there is one}
+    NodeLogin login(Session session, @Nullable TlsFiles tls) {
         var environment = session.environment();
-        return new Login(
-                user == null ? environment.variable("DUNLIN_USER") : user, password(session));
+        Path path = file == null ? null : environment.workingDirectory().resolve(file);
+        return new NodeLogin(
+                user == null ? environment.variable("DUNLIN_USER") : user,
+                path == null ? password(session) : firstPassword(path),
+                path,
+                tls);
+    }
+
+    private static String firstPassword(Path path) {
+        try {
+            return Passwords.read(path).all().getFirst();
+        } catch (IOException e) {
+            throw CliException.usage(
+                    String.valueOf(e.getMessage()),
+                    "clusterctl COMMAND --password-file FILE (its first line is the password)");
+        }
     }
 
     private String password(Session session) {
         var environment = session.environment();
-        if (file != null) {
-            Path path = environment.workingDirectory().resolve(file);
-            try (var lines = Files.lines(path)) {
-                return lines.findFirst().orElse("");
-            } catch (IOException | UncheckedIOException _) {
-                throw new CliException(
-                        ExitCode.USAGE,
-                        "the password file "
-                                + path
-                                + (Files.exists(path) ? " cannot be read" : " does not exist"),
-                        "nothing was changed",
-                        "clusterctl COMMAND --password-file FILE (its first line is the password)");
-            }
-        }
         if (ask) {
             return session.terminal()
                     .password("Password of the nodes: ")

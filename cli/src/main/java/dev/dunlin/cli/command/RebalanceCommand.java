@@ -30,7 +30,6 @@ import picocli.CommandLine.Option;
 final class RebalanceCommand implements Callable<Integer> {
     private final Session session;
 
-    @Mixin CommonOptions common = new CommonOptions();
     @Mixin MoveOptions change = new MoveOptions();
 
     @Option(
@@ -50,6 +49,8 @@ final class RebalanceCommand implements Callable<Integer> {
 
     @Option(names = "--skip-empty", description = "Leave primaries without slots as they are.")
     boolean skipEmpty;
+
+    @Mixin CommonOptions common = new CommonOptions();
 
     RebalanceCommand(Session session) {
         this.session = session;

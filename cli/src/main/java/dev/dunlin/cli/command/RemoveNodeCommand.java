@@ -37,11 +37,12 @@ import picocli.CommandLine.Parameters;
 final class RemoveNodeCommand implements Callable<Integer> {
     private final Session session;
 
-    @Mixin CommonOptions common = new CommonOptions();
     @Mixin MoveOptions change = new MoveOptions();
 
     @Parameters(paramLabel = "NODE", description = "HOST:PORT or id.")
     String node = "";
+
+    @Mixin CommonOptions common = new CommonOptions();
 
     RemoveNodeCommand(Session session) {
         this.session = session;

@@ -34,7 +34,6 @@ final class ReshardCommand implements Callable<Integer> {
 
     private final Session session;
 
-    @Mixin CommonOptions common = new CommonOptions();
     @Mixin MoveOptions change = new MoveOptions();
 
     @Option(
@@ -60,6 +59,8 @@ final class ReshardCommand implements Callable<Integer> {
             defaultValue = "",
             description = "Exactly which slots, such as 0-99,5461.")
     String slots = "";
+
+    @Mixin CommonOptions common = new CommonOptions();
 
     ReshardCommand(Session session) {
         this.session = session;

@@ -7,6 +7,7 @@ import dev.dunlin.cli.Environment;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.Terminal;
 import dev.dunlin.cli.local.ClusterDirectory;
+import dev.dunlin.cli.local.ClusterSecrets;
 import dev.dunlin.cli.local.ClusterState;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.OutputFormat;
@@ -24,8 +25,15 @@ public record Session(Terminal terminal, Environment environment) {
     Connection connect(CommonOptions options) {
         if (options.seed != null) {
             String seed = requireAddress("--seed", options.seed);
+            if (options.pass.isGiven()) {
+                throw CliException.usage(
+                        "--token-file and the --tls options are for a control plane, and --seed uses none",
+                        "for TLS to the nodes: --node-tls-ca FILE");
+            }
             return Connection.inProcess(
-                    seed, environment.seedDirectory(seed), options.password.login(this));
+                    seed,
+                    environment.seedDirectory(seed),
+                    options.password.login(this, options.nodeTls.files(environment)));
         }
         if (options.password.isGiven()) {
             throw new CliException(
@@ -34,7 +42,25 @@ public record Session(Terminal terminal, Environment environment) {
                     "nothing was changed",
                     "clusterctl up --password-file FILE (gives it to the local control plane)");
         }
-        return Connection.toServer(requireAddress("--server", server(options)));
+        if (options.nodeTls.isGiven()) {
+            throw CliException.usage(
+                    "the --node-tls options are for --seed; a control plane has its own",
+                    "for TLS to the control plane: --tls-ca FILE");
+        }
+        if (options.server != null || !environment.variable("DUNLIN_SERVER").isEmpty()) {
+            String server =
+                    options.server == null ? environment.variable("DUNLIN_SERVER") : options.server;
+            return Connection.toServer(
+                    requireAddress("--server", server), options.pass.pass(environment));
+        }
+        var directory = new ClusterDirectory(directory(options));
+        var local = directory.load();
+        // The local cluster's token goes nowhere else, and the variables are for other clusters.
+        return Connection.toServer(
+                local.map(state -> "127.0.0.1:" + state.controlPort()).orElse(SERVER_DEFAULT),
+                local.isPresent() && !options.pass.isGiven()
+                        ? new ClusterSecrets(directory).pass()
+                        : options.pass.pass(environment));
     }
 
     /// {@return `text` if it is written as an address}
@@ -53,19 +79,6 @@ public record Session(Terminal terminal, Environment environment) {
                 option + " wants HOST:PORT with a port from 1 to 65535, not \"" + text + "\"",
                 "nothing was changed",
                 "clusterctl status " + option + " 127.0.0.1:7000");
-    }
-
-    private String server(CommonOptions options) {
-        if (options.server != null) {
-            return options.server;
-        }
-        if (!environment.variable("DUNLIN_SERVER").isEmpty()) {
-            return environment.variable("DUNLIN_SERVER");
-        }
-        return new ClusterDirectory(directory(options))
-                .load()
-                .map(state -> "127.0.0.1:" + state.controlPort())
-                .orElse(SERVER_DEFAULT);
     }
 
     Path directory(LocalOptions options) {

@@ -33,8 +33,6 @@ final class StatusCommand implements Callable<Integer> {
 
     private final Session session;
 
-    @Mixin CommonOptions common = new CommonOptions();
-
     @Option(
             names = {"-w", "--watch"},
             description = "Show it again whenever it changes. With -o json: one document a line.")
@@ -46,6 +44,8 @@ final class StatusCommand implements Callable<Integer> {
             defaultValue = "1",
             description = "How often to look while watching. Default: ${DEFAULT-VALUE}.")
     double intervalSeconds = 1;
+
+    @Mixin CommonOptions common = new CommonOptions();
 
     StatusCommand(Session session) {
         this.session = session;

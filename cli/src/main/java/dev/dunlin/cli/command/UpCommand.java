@@ -4,12 +4,14 @@ package dev.dunlin.cli.command;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.Login;
+import dev.dunlin.cli.Pass;
 import dev.dunlin.cli.local.ClusterDirectory;
+import dev.dunlin.cli.local.ClusterSecrets;
 import dev.dunlin.cli.local.ClusterState;
 import dev.dunlin.cli.local.LocalCluster;
 import dev.dunlin.cli.local.WaitNotes;
 import dev.dunlin.cli.output.Document;
+import dev.dunlin.controlplane.secrets.NodeLogin;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.CreateClusterRequest;
 import dev.dunlin.controlplane.v1.GetStatusRequest;
@@ -42,6 +44,7 @@ import picocli.CommandLine.Option;
             "                                       7001-7006, the control plane on 7000",
             "  clusterctl up --shards 4 --replicas 2 --port-base 7101",
             "  clusterctl up --in-process           all nodes in one process",
+            "  clusterctl up --ask-password         a new cluster whose nodes want a password",
             "",
             "Then:",
             "  redis-cli -c -p 7001",
@@ -106,7 +109,11 @@ final class UpCommand implements Callable<Integer> {
             known.ifPresent(state -> session.requireOurs(common, state));
             known.ifPresent(state -> requireSame(existing, state));
             ClusterState state = known.orElseGet(this::fresh);
-            Login login = password.login(session);
+            NodeLogin login = password.login(session, null);
+            var secrets = new ClusterSecrets(directory);
+            if (password.isOwn(session.environment())) {
+                usePassword(secrets, login, known.isEmpty());
+            }
             var cluster =
                     new LocalCluster(
                             directory, node.launcher(session.environment()), session::note, login);
@@ -122,11 +129,12 @@ final class UpCommand implements Callable<Integer> {
                                         + " ...");
             }
             state = cluster.start(state);
-            if (!login.password().isEmpty() && wantsPassword(state)) {
+            if (!secrets.exist() && !login.password().isEmpty() && wantsPassword(state)) {
                 session.note("giving the control plane the nodes' password ...");
                 state = cluster.restartControlPlane(state);
             }
-            try (Connection connection = Connection.toServer("127.0.0.1:" + state.controlPort())) {
+            try (Connection connection =
+                    Connection.toServer("127.0.0.1:" + state.controlPort(), secrets.pass())) {
                 if (!state.created()) {
                     create(connection, state);
                     state = cluster.created(state);
@@ -137,9 +145,31 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
+    /// Only a new cluster gets the password.
+    private void usePassword(ClusterSecrets secrets, NodeLogin login, boolean isNew) {
+        if (isNew) {
+            if (!login.user().isEmpty() && !login.user().equals("default")) {
+                throw CliException.usage(
+                        "a new cluster has only the user \"default\"",
+                        "clusterctl up without --user and DUNLIN_USER");
+            }
+            secrets.create(login.password());
+        } else if (!secrets.exist()) {
+            session.note(
+                    "this cluster was made without a password: only its control plane gets this one, the nodes stay as they are");
+        } else if (!secrets.isPassword(login.password())) {
+            throw new CliException(
+                    ExitCode.PRECONDITION,
+                    "this cluster was made with another password",
+                    "nothing was changed",
+                    "clusterctl up without a password (it uses " + secrets.passwordFile() + ")");
+        }
+    }
+
     /// {@return whether nodes refuse the control plane, which was started without their password}
     private static boolean wantsPassword(ClusterState state) {
-        try (Connection connection = Connection.toServer("127.0.0.1:" + state.controlPort())) {
+        try (Connection connection =
+                Connection.toServer("127.0.0.1:" + state.controlPort(), Pass.NONE)) {
             var _ =
                     connection.call(
                             c -> c.cluster().getStatus(GetStatusRequest.getDefaultInstance()));
@@ -248,6 +278,12 @@ final class UpCommand implements Callable<Integer> {
         int port = state.nodePorts().getFirst();
         var text = new StringBuilder(StatusView.render(session.terminal(), status));
         text.append("\nConnect\n");
+        var secrets = new ClusterSecrets(directory);
+        if (secrets.exist()) {
+            text.append("  export REDISCLI_AUTH=\"$(head -n 1 '")
+                    .append(secrets.passwordFile())
+                    .append("')\"\n");
+        }
         text.append("  redis-cli -c -p ").append(port).append('\n');
         text.append("  redis://127.0.0.1:")
                 .append(port)

@@ -4,6 +4,7 @@ package dev.dunlin.cli.command;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.Environment;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.Pass;
 import dev.dunlin.cli.Terminal;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.OutputFormat;
@@ -50,7 +51,7 @@ final class WarmUpCommand implements Callable<Integer> {
         session.print(OutputFormat.TABLE, StatusView.render(terminal, status), Document.of(status));
         session.print(
                 OutputFormat.JSON, PlanView.render(Plan.getDefaultInstance()), Document.of(status));
-        try (var connection = Connection.toServer(NOWHERE)) {
+        try (var connection = Connection.toServer(NOWHERE, Pass.NONE)) {
             ClusterStatus _ = connection.cluster().getStatus(GetStatusRequest.getDefaultInstance());
         } catch (StatusRuntimeException _) {
             // As expected: this only has to load the classes that a call needs.

@@ -51,8 +51,6 @@ final class WorkflowCommand implements Callable<Integer> {
         limit
     }
 
-    @Mixin CommonOptions common = new CommonOptions();
-
     @Parameters(index = "0", paramLabel = "VERB", description = "${COMPLETION-CANDIDATES}")
     Verb verb = Verb.list;
 
@@ -75,6 +73,8 @@ final class WorkflowCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "For limit: move no faster than this; 0 is no limit.")
     @Nullable Integer slotsPerSecond;
+
+    @Mixin CommonOptions common = new CommonOptions();
 
     WorkflowCommand(Session session) {
         this.session = session;

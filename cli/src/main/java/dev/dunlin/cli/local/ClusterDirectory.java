@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 /// cluster.json       what runs, replaced as a whole
 /// lock               held while a clusterctl changes something here
+/// secrets/           password and token, if the cluster was made with a password
 /// node-7001/         data and log of a node
 /// controlplane/      journal and log of the control plane
 /// ```

@@ -3,7 +3,7 @@ package dev.dunlin.cli.local;
 
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.Login;
+import dev.dunlin.controlplane.secrets.NodeLogin;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,21 +38,23 @@ public final class LocalCluster {
     private final ClusterDirectory directory;
     private final NodeLauncher launcher;
     private final Consumer<String> notes;
-    private final Login login;
+    private final NodeLogin login;
+    private final ClusterSecrets secrets;
     private final Processes processes;
 
     /// `notes` gets a line for people now and then while something takes long.
     public LocalCluster(ClusterDirectory directory, NodeLauncher launcher, Consumer<String> notes) {
-        this(directory, launcher, notes, Login.NONE);
+        this(directory, launcher, notes, new NodeLogin("", "", null, null));
     }
 
-    /// The control plane gets `login` for the nodes.
+    /// The control plane gets `login` for the nodes, unless the cluster was made with a password.
     public LocalCluster(
             ClusterDirectory directory,
             NodeLauncher launcher,
             Consumer<String> notes,
-            Login login) {
+            NodeLogin login) {
         this.login = login;
+        this.secrets = new ClusterSecrets(directory);
         this.directory = directory;
         this.launcher = launcher;
         this.notes = notes;
@@ -199,11 +201,12 @@ public final class LocalCluster {
 
     private ManagedProcess startNode(ClusterState state, ManagedProcess process) {
         Path data = directory.path().resolve(process.name());
-        return processes.start(
-                process,
-                launcher.command(process.port(), process.ports(), data, state.nodeTimeoutMs()),
-                log(process),
-                Map.of());
+        var command =
+                new ArrayList<>(
+                        launcher.command(
+                                process.port(), process.ports(), data, state.nodeTimeoutMs()));
+        command.addAll(secrets.nodeOptions());
+        return processes.start(process, command, log(process), Map.of());
     }
 
     private ManagedProcess startControlPlane(ClusterState state, ManagedProcess process) {
@@ -231,8 +234,18 @@ public final class LocalCluster {
         command.add(data.toString());
         command.add("--seeds");
         command.add(String.join(",", seeds));
+        if (secrets.exist()) {
+            command.addAll(secrets.controlPlaneOptions());
+        } else if (login.passwordFile() != null) {
+            command.addAll(List.of("--password-file", login.passwordFile().toString()));
+        }
         // Not among its arguments, which everybody on this machine can read.
-        var environment = Map.of("DUNLIN_USER", login.user(), "DUNLIN_PASSWORD", login.password());
+        var environment =
+                Map.of(
+                        "DUNLIN_USER",
+                        secrets.exist() ? "" : login.user(),
+                        "DUNLIN_PASSWORD",
+                        login.password());
         return processes.start(process, command, log(process), environment);
     }
 

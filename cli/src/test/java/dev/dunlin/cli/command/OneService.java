@@ -2,6 +2,7 @@
 package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.Connection;
+import dev.dunlin.cli.Pass;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -27,7 +28,7 @@ final class OneService implements AutoCloseable {
     }
 
     Connection connect() {
-        return Connection.toServer(address());
+        return Connection.toServer(address(), Pass.NONE);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.grpc;
 
 import dev.dunlin.controlplane.workflow.Refused;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.TimeUnit;
@@ -99,6 +100,8 @@ final class LatestStream<T> {
                         fail(Status.CANCELLED.asRuntimeException());
                     } catch (Refused e) {
                         fail(Replies.refusal(e));
+                    } catch (StatusRuntimeException e) {
+                        fail(e);
                     } catch (RuntimeException e) {
                         fail(Replies.internal(e));
                     }

@@ -36,6 +36,9 @@ final class Replies {
         } catch (Refused e) {
             observer.onError(refusal(e));
             return;
+        } catch (StatusRuntimeException e) {
+            observer.onError(e);
+            return;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             observer.onError(Status.CANCELLED.asRuntimeException());
@@ -75,6 +78,17 @@ final class Replies {
                         refused.text(),
                         "nothing was changed",
                         refused.nextCommand()));
+    }
+
+    /// {@return the refusal for a caller who lacks the role}
+    static StatusRuntimeException denial(Status status, String text, String nextCommand) {
+        return refusal(
+                status,
+                new ErrorText(
+                        status.getCode().name(),
+                        text,
+                        "nothing was changed by this call",
+                        nextCommand));
     }
 
     private record ErrorText(String code, String text, String stateNow, String nextCommand) {}

@@ -31,10 +31,12 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
 
     private final Changes changes;
     private final WorkflowRunner runner;
+    private final Gate gate;
 
-    public WorkflowService(Changes changes, WorkflowRunner runner) {
+    public WorkflowService(Changes changes, WorkflowRunner runner, Gate gate) {
         this.changes = changes;
         this.runner = runner;
+        this.gate = gate;
     }
 
     @Override
@@ -43,6 +45,7 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
                 observer,
                 () -> {
                     var plan = changes.plan(request.getPlanId());
+                    gate.requireRoleFor(plan.kind());
                     if (!plan.hash().equals(request.getPlanHash())) {
                         throw new Refused(
                                 Refused.Code.STALE_PLAN,
@@ -76,6 +79,12 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
                                 Refused.Code.NOT_FOUND,
                                 "there is no workflow " + id,
                                 "clusterctl workflow list"));
+    }
+
+    /// {@return `id`, if the caller may steer that workflow}
+    private String steerable(String id) throws Refused {
+        gate.requireRoleFor(find(id).status().plan().kind());
+        return id;
     }
 
     @Override
@@ -117,7 +126,8 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
     @Override
     public void cancel(CancelWorkflowRequest request, StreamObserver<Workflow> observer) {
         Replies.unary(
-                observer, () -> ProtoMapper.workflow(runner.cancel(request.getId()).status()));
+                observer,
+                () -> ProtoMapper.workflow(runner.cancel(steerable(request.getId())).status()));
     }
 
     @Override
@@ -126,12 +136,16 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
                 observer,
                 () ->
                         ProtoMapper.workflow(
-                                runner.limit(request.getId(), request.getSlotsPerSecondMax())
+                                runner.limit(
+                                                steerable(request.getId()),
+                                                request.getSlotsPerSecondMax())
                                         .status()));
     }
 
     @Override
     public void retry(RetryWorkflowRequest request, StreamObserver<Workflow> observer) {
-        Replies.unary(observer, () -> ProtoMapper.workflow(runner.retry(request.getId()).status()));
+        Replies.unary(
+                observer,
+                () -> ProtoMapper.workflow(runner.retry(steerable(request.getId())).status()));
     }
 }

@@ -9,7 +9,6 @@ import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
-import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Topology;
 import java.util.ArrayList;
@@ -203,9 +202,7 @@ public final class HealthChecks {
                                 : Severity.WARN,
                         "node " + node.name(),
                         silence.get().text(),
-                        silence.get().reason() == NodeException.Reason.DENIED
-                                ? "clusterctl up --password-file FILE"
-                                : restart(node));
+                        silence.get().adviceOr(restart(node)));
             } else if (node.flags().isFailed() || node.flags().isSuspected()) {
                 add(
                         Check.NODE_FAILED,

@@ -1,21 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.nodeclient;
 
-/// How the control plane introduces itself to nodes. Never recorded in plans, journals or logs.
+import dev.dunlin.clusterbus.tls.TlsMaterial;
+import dev.dunlin.controlplane.secrets.NodeLogin;
+import dev.dunlin.controlplane.secrets.Passwords;
+import dev.dunlin.controlplane.secrets.Renewals;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// How the control plane introduces itself to nodes at this moment. Never recorded in plans, journals or logs.
 ///
 /// @param user empty for the user `default`
-/// @param password empty when nodes want none
-public record Credentials(String user, String password) {
-    /// For nodes without a password.
-    public static final Credentials NONE = new Credentials("", "");
-
-    public boolean isNone() {
-        return password.isEmpty();
+/// @param tls null for plain connections
+public record Credentials(
+        String user, Supplier<Passwords> passwords, @Nullable Supplier<TlsMaterial> tls) {
+    /// {@return credentials that follow the files of `login`}
+    ///
+    /// Throws [IOException] when a file is unusable now.
+    public static Credentials of(NodeLogin login, Renewals renewals) throws IOException {
+        return new Credentials(
+                login.user(),
+                renewals.watch("passwords for nodes", login::passwords),
+                login.tls() == null
+                        ? null
+                        : renewals.watch("certificates for nodes", login.tls()::load));
     }
 
-    /// Does not tell the password, because this may end up in a log.
-    @Override
-    public String toString() {
-        return isNone() ? "no password" : "a password" + (user.isEmpty() ? "" : " of " + user);
+    /// {@return the arguments of AUTH}
+    List<String> authArguments(String password) {
+        return user.isEmpty() ? List.of(password) : List.of(user, password);
     }
 }

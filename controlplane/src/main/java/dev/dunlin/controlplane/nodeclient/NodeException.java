@@ -52,16 +52,37 @@ public final class NodeException extends Exception {
 
     private final HostPort node;
     private final Reason reason;
+    private final String advice;
 
     public NodeException(HostPort node, Reason reason, String text) {
+        this(node, reason, text, "");
+    }
+
+    NodeException(HostPort node, Reason reason, String text, String advice) {
         super(node + ": " + text);
         this.node = node;
         this.reason = reason;
+        this.advice = advice;
     }
 
     /// {@return the exception for an error reply, with the reason that its text shows}
     public static NodeException replied(HostPort node, String text) {
-        return new NodeException(node, reasonOf(text), text);
+        // A node that does not know AUTH or MIGRATE quotes their arguments, password included.
+        int quoted = text.indexOf(", with args beginning with");
+        String safe = quoted < 0 ? text : text.substring(0, quoted);
+        Reason reason = reasonOf(safe);
+        return new NodeException(
+                node, reason, safe, reason == Reason.DENIED ? adviceWhenDenied(safe) : "");
+    }
+
+    private static String adviceWhenDenied(String text) {
+        if (text.contains("NOPERM")) {
+            return "give the control plane's user the rights that docs/control-plane.md lists";
+        }
+        if (text.contains("protected mode")) {
+            return "give the node a password, and the control plane the same with --password-file FILE";
+        }
+        return "give the nodes' password with --password-file FILE (and --user NAME) to the control plane, to clusterctl up, or to a command with --seed";
     }
 
     private static Reason reasonOf(String text) {
@@ -81,7 +102,7 @@ public final class NodeException extends Exception {
             case "LOADING", "BUSY", "MASTERDOWN" -> Reason.LOADING;
             case "MOVED", "ASK" -> Reason.MOVED;
             case "READONLY", "UNBLOCKED" -> Reason.NOT_PRIMARY;
-            case "NOAUTH", "NOPERM", "WRONGPASS" -> Reason.DENIED;
+            case "NOAUTH", "NOPERM", "WRONGPASS", "DENIED" -> Reason.DENIED;
             default -> reasonOfSentence(cause);
         };
     }
@@ -119,6 +140,25 @@ public final class NodeException extends Exception {
 
     public Reason reason() {
         return reason;
+    }
+
+    /// {@return whether retrying can help. It can after a wrong password, because a new one reaches nodes and control plane at different times}
+    public boolean isTransient() {
+        return reason.isTransient() || isWrongPassword();
+    }
+
+    boolean isWrongPassword() {
+        // The second is how Redis 5 says it.
+        return text().contains("WRONGPASS") || text().contains("ERR invalid password");
+    }
+
+    boolean wantsNoPassword() {
+        return text().contains("without any password configured");
+    }
+
+    /// {@return the next step, if the failure points to passwords, rights or certificates; else `otherwise`}
+    public String adviceOr(String otherwise) {
+        return advice.isEmpty() ? otherwise : advice;
     }
 
     /// {@return the message; never null}

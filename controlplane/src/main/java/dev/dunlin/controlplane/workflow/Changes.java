@@ -54,16 +54,15 @@ public final class Changes {
             throw new Refused(
                     Refused.Code.UNREACHABLE,
                     "no node answers; last: " + e.text(),
-                    "clusterctl up");
+                    e.adviceOr("clusterctl up"));
         }
     }
 
     static Refused denied(NodeException e) {
         return new Refused(
                 Refused.Code.DENIED,
-                "the control plane needs the nodes' password: " + e.text(),
-                "clusterctl up --password-file FILE (without a control plane: add --password-file"
-                        + " FILE to this command)");
+                "a node refuses the control plane: " + e.text(),
+                e.adviceOr("clusterctl check"));
     }
 
     /// {@return the cluster as it is now; throws [Refused] while a workflow is changing it}

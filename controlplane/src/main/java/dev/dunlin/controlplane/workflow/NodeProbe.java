@@ -52,7 +52,8 @@ public record NodeProbe(
             throw new Refused(
                     Refused.Code.UNREACHABLE,
                     "no answer from " + e.text(),
-                    "redis-cli -h " + address.host() + " -p " + address.port() + " ping");
+                    e.adviceOr(
+                            "redis-cli -h " + address.host() + " -p " + address.port() + " ping"));
         }
     }
 

@@ -169,7 +169,7 @@ final class SlotMigration {
         void failed(NodeException e, int slot)
                 throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
             inARow++;
-            if (!e.reason().isTransient() || inARow >= context.retry().attemptsMax()) {
+            if (!e.isTransient() || inARow >= context.retry().attemptsMax()) {
                 throw new Failure.StepFailed(
                         e.reason().name(),
                         "slot " + slot + ": " + e.text(),

@@ -61,7 +61,7 @@ record StepContext(
             try {
                 missing = condition.missing();
             } catch (NodeException e) {
-                if (!e.reason().isTransient()) {
+                if (!e.isTransient()) {
                     throw new Failure.StepFailed(
                             e.reason().name(),
                             what + ": " + e.text(),

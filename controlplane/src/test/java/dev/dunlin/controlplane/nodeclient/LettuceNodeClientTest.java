@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.nodeclient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.controlplane.secrets.Passwords;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -37,7 +38,7 @@ class LettuceNodeClientTest {
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int round = 1; round <= ROUNDS; round++) {
                 var together = new CyclicBarrier(THREADS);
-                try (var client = new LettuceNodeClient()) {
+                try (var client = client()) {
                     Callable<String> asking =
                             () -> {
                                 together.await();
@@ -60,8 +61,8 @@ class LettuceNodeClientTest {
     void givenNodesWithAndWithoutPassword_whenAsked_thenBothAnswer() throws Exception {
         try (var secured = new OneLiner("secret");
                 var open = new OneLiner("");
-                var client = new LettuceNodeClient(new Credentials("", "secret"));
-                var stranger = new LettuceNodeClient()) {
+                var client = client("secret");
+                var stranger = client()) {
             assertThat(client.info(secured.address())).containsEntry("role", "master");
             assertThat(client.info(open.address())).containsEntry("role", "master");
             assertThatThrownBy(() -> stranger.info(secured.address()))
@@ -77,8 +78,7 @@ class LettuceNodeClientTest {
         var second = Duration.ofSeconds(1);
         try (var secured = new OneLiner("secret");
                 var open = new OneLiner("");
-                var client = new LettuceNodeClient(new Credentials("", "secret"))) {
-            var _ = client.info(open.address());
+                var client = client("secret")) {
 
             client.migrate(secured.address(), secured.address(), 0, List.of(key), false, second);
             client.migrate(secured.address(), open.address(), 0, List.of(key), false, second);
@@ -91,11 +91,9 @@ class LettuceNodeClientTest {
         }
     }
 
-    @Test
-    void givenCredentials_whenPrinted_thenThePasswordIsNotThere() {
-        assertThat(new Credentials("ops", "secret").toString())
-                .contains("ops")
-                .doesNotContain("secret");
+    private static LettuceNodeClient client(String... passwords) {
+        return new LettuceNodeClient(
+                new Credentials("", () -> new Passwords(List.of(passwords)), null));
     }
 
     /// A node that answers every command with the same line, once it has its password.

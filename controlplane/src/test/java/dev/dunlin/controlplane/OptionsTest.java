@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.controlplane.topology.HostPort;
+import java.io.IOException;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class MainTest {
+class OptionsTest {
     @Test
     void givenOnlyADirectory_whenParsed_thenItListensOnLoopback() {
-        var options = Main.parse("--data-dir", "/tmp/x");
+        var options = parse("--data-dir", "/tmp/x");
 
         assertThat(options.listen().getHostString()).isEqualTo("127.0.0.1");
         assertThat(options.listen().getPort()).isEqualTo(7000);
@@ -20,7 +22,7 @@ class MainTest {
 
     @Test
     void givenSeeds_whenParsed_thenAllAreThere() {
-        var options = Main.parse("--data-dir", "/x", "--seeds", "a:1,[::1]:2");
+        var options = parse("--data-dir", "/x", "--seeds", "a:1,[::1]:2");
 
         assertThat(options.seeds()).hasSize(2);
         assertThat(options.seeds().get(1).host()).isEqualTo("::1");
@@ -28,19 +30,19 @@ class MainTest {
 
     @Test
     void givenMistakes_whenParsed_thenTheOptionIsNamed() {
-        assertThatThrownBy(() -> Main.parse()).hasMessageContaining("--data-dir is missing");
-        assertThatThrownBy(() -> Main.parse("--data-dir")).hasMessageContaining("needs a value");
-        assertThatThrownBy(() -> Main.parse("--wat", "1")).hasMessageContaining("--wat");
-        assertThatThrownBy(() -> Main.parse("--data-dir", "x", "--listen", "7000"))
+        assertThatThrownBy(() -> parse()).hasMessageContaining("--data-dir is missing");
+        assertThatThrownBy(() -> parse("--data-dir")).hasMessageContaining("needs a value");
+        assertThatThrownBy(() -> parse("--wat", "1")).hasMessageContaining("--wat");
+        assertThatThrownBy(() -> parse("--data-dir", "x", "--listen", "7000"))
                 .hasMessageContaining("--listen");
-        assertThatThrownBy(() -> Main.parse("--data-dir", "x", "--seeds", "a,b"))
+        assertThatThrownBy(() -> parse("--data-dir", "x", "--seeds", "a,b"))
                 .hasMessageContaining("--seeds");
     }
 
     @Test
     void givenAWantedCluster_whenParsed_thenSeedsAreItsShards() {
         var options =
-                Main.parse(
+                parse(
                         "--data-dir",
                         "/x",
                         "--seeds",
@@ -59,7 +61,7 @@ class MainTest {
 
     @Test
     void givenAWantedClusterThatDoesNotFit_whenParsed_thenItSaysWhy() {
-        assertThatThrownBy(() -> Main.parse("--data-dir", "x", "--ensure-shards", "3"))
+        assertThatThrownBy(() -> parse("--data-dir", "x", "--ensure-shards", "3"))
                 .hasMessageContaining("go together");
         assertThatThrownBy(() -> keep("a:1,b:1", "3", "0"))
                 .hasMessageContaining("are 3 nodes, but --seeds names 2");
@@ -68,8 +70,53 @@ class MainTest {
         assertThatThrownBy(() -> keep("a:1", "many", "0")).hasMessageContaining("--ensure-shards");
     }
 
+    @Test
+    void givenHalfOfALock_whenParsed_thenItIsRefused() {
+        Map.of(
+                        "--tls-cert c",
+                        "--tls-key",
+                        "--tls-client-ca c",
+                        "needs --tls-cert",
+                        "--node-tls-key k",
+                        "--node-tls-cert",
+                        "--node-tls-cert c --node-tls-key k",
+                        "needs --node-tls-ca",
+                        "--anonymous-role root",
+                        "viewer, operator or admin",
+                        "--anonymous-role none",
+                        "needs --token-file",
+                        "--token t",
+                        "unknown option",
+                        "--log-format xml",
+                        "text or json",
+                        "--http-listen 80",
+                        "--http-listen wants")
+                .forEach((line, error) ->
+                        assertThatThrownBy(() -> parse(("--data-dir x " + line).split(" ", -1)))
+                                .hasMessageContaining(error));
+    }
+
+    @Test
+    void givenAPasswordInTheEnvironment_whenParsed_thenItIsUsedAndNeverPrinted()
+            throws IOException {
+        var options =
+                Options.parse(
+                        Map.of("DUNLIN_USER", "ops", "DUNLIN_PASSWORD", "planted"),
+                        "--data-dir",
+                        "x");
+
+        assertThat(options.login().passwords().all()).containsExactly("planted");
+        assertThat(options + " " + options.login().passwords())
+                .contains("ops")
+                .doesNotContain("planted");
+    }
+
+    private static Options parse(String... args) {
+        return Options.parse(Map.of(), args);
+    }
+
     private static void keep(String seeds, String shards, String replicas) {
-        Main.parse(
+        parse(
                 "--data-dir",
                 "x",
                 "--seeds",

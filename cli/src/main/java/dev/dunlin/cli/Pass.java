@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli;
+
+import dev.dunlin.clusterbus.tls.TlsMaterial;
+import org.jspecify.annotations.Nullable;
+
+/// What clusterctl shows to a control plane, and whom it trusts.
+///
+/// @param token empty for none
+/// @param tls null for a plain connection
+/// @param serverName the name that the control plane's certificate must have; empty for the host that is dialled
+public record Pass(String token, @Nullable TlsMaterial tls, String serverName) {
+    /// For a control plane that wants nothing.
+    public static final Pass NONE = new Pass("", null, "");
+
+    /// Does not tell the token, because this may end up in a log.
+    @Override
+    public String toString() {
+        return token.isEmpty() ? "no token" : "a token";
+    }
+}

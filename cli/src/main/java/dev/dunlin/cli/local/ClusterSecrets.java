@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.local;
+
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.Pass;
+import dev.dunlin.clusterbus.tls.SmallFile;
+import dev.dunlin.controlplane.access.Tokens;
+import dev.dunlin.controlplane.secrets.Passwords;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+
+/// The files of a local cluster that was made with a password. Only their owner can read them.
+///
+/// The control plane of such a cluster wants a token, or everybody on the machine could use the password through it.
+public final class ClusterSecrets {
+    private static final int TOKEN_BYTES = 32;
+
+    private final Path password;
+    private final Path directives;
+    private final Path tokens;
+
+    public ClusterSecrets(ClusterDirectory directory) {
+        password = directory.path().resolve("secrets/password");
+        directives = directory.path().resolve("secrets/redis.conf");
+        tokens = directory.path().resolve("secrets/tokens");
+    }
+
+    /// {@return whether the cluster was made with a password}
+    public boolean exist() {
+        return Files.exists(directives);
+    }
+
+    public Path passwordFile() {
+        return password;
+    }
+
+    /// Writes the files of a new cluster.
+    public void create(String secret) {
+        if (!secret.equals(secret.strip()) || secret.lines().count() != 1) {
+            throw CliException.usage(
+                    "a password must be one line without space around it",
+                    "clusterctl up --password-file FILE");
+        }
+        byte[] token = new byte[TOKEN_BYTES];
+        new SecureRandom().nextBytes(token);
+        String quoted = '"' + secret.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+        write(password, secret);
+        write(tokens, "admin local " + HexFormat.of().formatHex(token));
+        write(directives, "requirepass " + quoted + "\nmasterauth " + quoted);
+    }
+
+    /// {@return whether `secret` is the cluster's password}
+    public boolean isPassword(String secret) {
+        try {
+            return Passwords.read(password).all().contains(secret);
+        } catch (IOException e) {
+            throw unusable(password, e);
+        }
+    }
+
+    /// {@return what the cluster's control plane wants to see}
+    public Pass pass() {
+        try {
+            return exist() ? new Pass(Tokens.toSend(SmallFile.lines(tokens)), null, "") : Pass.NONE;
+        } catch (IOException | IllegalArgumentException e) {
+            throw unusable(tokens, e);
+        }
+    }
+
+    List<String> nodeOptions() {
+        return exist() ? List.of("--include", directives.toString()) : List.of();
+    }
+
+    List<String> controlPlaneOptions() {
+        return List.of("--password-file", password.toString(), "--token-file", tokens.toString());
+    }
+
+    private static void write(Path file, String text) {
+        try {
+            // A temporary file is private from its first moment.
+            Path fresh =
+                    Files.createTempFile(
+                            Files.createDirectories(file.getParent()), "secret", ".new");
+            Files.writeString(fresh, text + "\n", StandardOpenOption.SYNC);
+            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw unusable(file, e);
+        }
+    }
+
+    private static CliException unusable(Path file, Exception cause) {
+        return new CliException(
+                ExitCode.FAILED,
+                "cannot use " + file + ": " + cause.getMessage(),
+                "nothing was changed",
+                "check the file, and run clusterctl as the user who made the cluster");
+    }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.local;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/// Other programs as tests use and inspect them.
+final class Programs {
+    private Programs() {}
+
+    /// {@return what the program prints for `input`; it must succeed}
+    static String run(List<String> command, Map<String, String> variables, String input)
+            throws IOException {
+        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(variables);
+        Process process = builder.start();
+        try (var in = process.getOutputStream()) {
+            in.write(input.getBytes(UTF_8));
+        }
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        if (process.onExit().join().exitValue() != 0) {
+            throw new IOException(command + ": " + output);
+        }
+        return output.strip();
+    }
+
+    /// {@return the command line that everybody on the machine can see}
+    static String arguments(long pid) throws IOException {
+        return Files.readString(Path.of("/proc/" + pid + "/cmdline"));
+    }
+
+    /// Fails if a file below `directory` has one of the secrets, unless it is in a directory called `secrets`.
+    static void assertNoFileHas(Path directory, String... secrets) throws IOException {
+        try (var files = Files.walk(directory)) {
+            assertThat(
+                            files.filter(Files::isRegularFile)
+                                    .filter(file -> !file.toString().contains("/secrets/")))
+                    .isNotEmpty()
+                    .allSatisfy(file ->
+                            assertThat(file)
+                                    .content(StandardCharsets.ISO_8859_1)
+                                    .doesNotContain(secrets));
+        }
+    }
+}

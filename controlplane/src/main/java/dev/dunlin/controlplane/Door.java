@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane;
+
+import dev.dunlin.clusterbus.tls.SmallFile;
+import dev.dunlin.clusterbus.tls.TlsMaterial;
+import dev.dunlin.controlplane.access.AccessRules;
+import dev.dunlin.controlplane.access.Role;
+import dev.dunlin.controlplane.access.Tokens;
+import dev.dunlin.controlplane.grpc.RenewedSslContext;
+import dev.dunlin.controlplane.secrets.Renewals;
+import io.grpc.ServerBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Where callers come in, and who is let in.
+///
+/// @param tls null without TLS
+record Door(ServerBuilder<?> builder, AccessRules rules, @Nullable Supplier<TlsMaterial> tls) {
+    private static final Logger LOG = LoggerFactory.getLogger(Door.class);
+    private static final long KEEP_ALIVE_SECONDS = 20;
+    private static final long HANDSHAKE_SECONDS = 20;
+    private static final long IDLE_MINUTES = 5;
+    private static final int CALLS_PER_CONNECTION_MAX = 256;
+
+    /// {@return a door that only this process can reach, under `name`}
+    static Door inProcess(String name) {
+        return new Door(InProcessServerBuilder.forName(name), AccessRules.OPEN, null);
+    }
+
+    /// {@return the port that `options` describe}
+    ///
+    /// Throws [IOException] when the files of tokens or certificates are unusable.
+    static Door of(Options options, Renewals renewals) throws IOException {
+        if (options.listen().isUnresolved()) {
+            throw new IOException("the host of --listen is unknown");
+        }
+        var builder =
+                NettyServerBuilder.forAddress(options.listen())
+                        // A watch whose connection was dropped silently has to end on both sides.
+                        .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                        .permitKeepAliveTime(KEEP_ALIVE_SECONDS / 2, TimeUnit.SECONDS)
+                        .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
+                        .maxConnectionIdle(IDLE_MINUTES, TimeUnit.MINUTES)
+                        .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX);
+        Supplier<TlsMaterial> tls = null;
+        if (options.tls() != null) {
+            tls = renewals.watch("certificates for callers", options.tls()::load);
+            builder.sslContext(new RenewedSslContext(tls));
+        }
+        Path file = options.tokenFile();
+        var rules =
+                AccessRules.of(
+                        file == null ? null : renewals.watch("tokens", () -> tokens(file)),
+                        options.anonymousRole(),
+                        options.wantsCertificates(),
+                        options.login().hasSecret());
+        if (!options.listen().getAddress().isLoopbackAddress()) {
+            warn(options, rules);
+        }
+        return new Door(builder, rules, tls);
+    }
+
+    private static Tokens tokens(Path file) throws IOException {
+        try {
+            return Tokens.parse(SmallFile.lines(file));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + ": " + e.getMessage());
+        }
+    }
+
+    private static void warn(Options options, AccessRules rules) {
+        if (rules.remote().includes(Role.OPERATOR) && !options.wantsCertificates()) {
+            LOG.warn(
+                    "everybody who reaches the port can change the cluster; --token-file or --tls-client-ca closes it");
+        } else if (rules.tokens() == null && rules.remote() == Role.NONE) {
+            LOG.warn(
+                    "calls from other machines are refused; --token-file or --tls-client-ca lets them in");
+        } else if (rules.tokens() != null && options.tls() == null) {
+            LOG.warn("tokens cross the network unencrypted; --tls-cert and --tls-key protect them");
+        }
+    }
+}

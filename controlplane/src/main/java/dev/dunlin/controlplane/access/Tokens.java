@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The content of a token file: lines `ROLE NAME TOKEN`, and comments that begin with `#`.
+public final class Tokens {
+    private static final Pattern BLANKS = Pattern.compile("\\s+");
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._@-]{1,64}");
+    private static final Pattern TOKEN = Pattern.compile("[!-~]{16,512}");
+    private static final String TOKEN_RULE =
+            "a token has 16 to 512 visible ASCII characters (openssl rand -hex 32 makes one)";
+
+    private final Map<String, Caller> callers = new LinkedHashMap<>();
+
+    private Tokens() {}
+
+    /// Throws `IllegalArgumentException` with the number of the entry that is wrong, but none of its words.
+    public static Tokens parse(List<String> lines) {
+        var tokens = new Tokens();
+        for (String line : lines) {
+            if (!line.startsWith("#")) {
+                tokens.add("entry " + (tokens.callers.size() + 1) + ": ", BLANKS.split(line, -1));
+            }
+        }
+        return tokens;
+    }
+
+    private void add(String where, String[] words) {
+        require(words.length == 3, where + "write it as ROLE NAME TOKEN");
+        Role role = Role.parse(words[0]).orElse(Role.NONE);
+        require(role != Role.NONE, where + "the role must be viewer, operator or admin");
+        require(
+                NAME.matcher(words[1]).matches(),
+                where + "a name has up to 64 letters, digits and ._@-");
+        require(TOKEN.matcher(words[2]).matches(), where + TOKEN_RULE);
+        require(!callers.containsKey(words[2]), where + "an earlier entry has the same token");
+        callers.put(words[2], new Caller(words[1], role));
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+
+    /// {@return the token that a client sends: the only word of `lines`, or the first token if they are a token file}
+    ///
+    /// Throws `IllegalArgumentException` when they are neither.
+    public static String toSend(List<String> lines) {
+        String text = String.join("\n", lines).strip();
+        if (!BLANKS.matcher(text).find()) {
+            require(TOKEN.matcher(text).matches(), TOKEN_RULE);
+            return text;
+        }
+        return parse(lines).callers.keySet().stream()
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("it holds no token"));
+    }
+
+    /// {@return whose token it is. Every token is compared in full, so the time tells nothing about how close a guess was}
+    Optional<Caller> ownerOf(String token) {
+        byte[] shown = token.getBytes(UTF_8);
+        Caller owner = null;
+        for (var known : callers.entrySet()) {
+            if (MessageDigest.isEqual(shown, known.getKey().getBytes(UTF_8))) {
+                owner = known.getValue();
+            }
+        }
+        return Optional.ofNullable(owner);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Tokens tokens && callers.equals(tokens.callers);
+    }
+
+    @Override
+    public int hashCode() {
+        return callers.hashCode();
+    }
+
+    /// Leaves out the tokens, because this is logged.
+    @Override
+    public String toString() {
+        return "count=" + callers.size();
+    }
+}

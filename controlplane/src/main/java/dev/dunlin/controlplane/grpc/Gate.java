@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.grpc;
+
+import dev.dunlin.controlplane.access.AccessRules;
+import dev.dunlin.controlplane.access.Caller;
+import dev.dunlin.controlplane.access.Role;
+import dev.dunlin.controlplane.workflow.Plan;
+import io.grpc.BindableService;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
+
+/// Lets a call through only if its caller has the role for it. That is decided from the headers, before the request is read.
+///
+/// Thread: any.
+public final class Gate implements ServerInterceptor {
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+    private static final String BEARER = "Bearer ";
+    private static final Context.Key<Visit> VISIT = Context.key("visit");
+
+    private final AccessRules rules;
+    private final Audit audit = new Audit();
+
+    public Gate(AccessRules rules) {
+        this.rules = rules;
+    }
+
+    /// {@return the service behind this gate}
+    ///
+    /// Throws `IllegalStateException` if one of its methods has no role.
+    public ServerServiceDefinition guard(BindableService service) {
+        var definition = service.bindService();
+        for (var method : definition.getMethods()) {
+            Role _ = NeededRoles.toCall(method.getMethodDescriptor().getFullMethodName());
+        }
+        return ServerInterceptors.intercept(definition, this);
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        Role needed = NeededRoles.toCall(call.getMethodDescriptor().getFullMethodName());
+        String token = token(headers);
+        Visit visit;
+        try {
+            visit = admit(call, token, needed);
+        } catch (StatusRuntimeException e) {
+            call.close(e.getStatus(), e.getTrailers());
+            return new ServerCall.Listener<>() {};
+        }
+        var watched =
+                new SimpleForwardingServerCall<Q, R>(call) {
+                    @Override
+                    public void sendMessage(R reply) {
+                        if (getMethodDescriptor().getType() == MethodType.SERVER_STREAMING) {
+                            // A watch must not outlive its token.
+                            Visit _ = admit(call, token, needed);
+                        }
+                        if (needed.includes(Role.OPERATOR)) {
+                            audit.ordered(visit, reply);
+                        }
+                        super.sendMessage(reply);
+                    }
+                };
+        return Contexts.interceptCall(
+                Context.current().withValue(VISIT, visit), watched, headers, next);
+    }
+
+    /// Throws the refusal unless the caller of the current call may steer workflows of this kind.
+    void requireRoleFor(Plan.Kind kind) {
+        require(VISIT.get(), NeededRoles.toSteer(kind));
+    }
+
+    private static @Nullable String token(Metadata headers) {
+        String value = headers.get(AUTHORIZATION);
+        return value != null && value.regionMatches(true, 0, BEARER, 0, BEARER.length())
+                ? value.substring(BEARER.length()).strip()
+                : null;
+    }
+
+    private Visit admit(ServerCall<?, ?> call, @Nullable String token, Role needed) {
+        boolean loopback = Visit.address(call).filter(InetAddress::isLoopbackAddress).isPresent();
+        var visit = Visit.of(call, rules.caller(token, loopback));
+        if (visit.caller().role() == Role.NONE && needed != Role.NONE) {
+            audit.denied(visit, needed);
+            throw Replies.denial(Status.UNAUTHENTICATED, whyUnknown(token), advice(needed));
+        }
+        require(visit, needed);
+        return visit;
+    }
+
+    private void require(Visit visit, Role needed) {
+        Caller caller = visit.caller();
+        if (!caller.role().includes(needed)) {
+            audit.denied(visit, needed);
+            throw Replies.denial(
+                    Status.PERMISSION_DENIED,
+                    "this needs the role %s, but %s has the role %s"
+                            .formatted(needed.word(), caller.name(), caller.role().word()),
+                    advice(needed));
+        }
+    }
+
+    private String whyUnknown(@Nullable String token) {
+        if (rules.tokens() == null) {
+            return "the control plane has no tokens, and so serves only its own machine";
+        }
+        return token == null
+                ? "the control plane wants a token"
+                : "the control plane does not know this token";
+    }
+
+    private String advice(Role needed) {
+        return rules.tokens() == null
+                ? "start the control plane with --token-file FILE, or with --anonymous-role "
+                        + needed.word()
+                : "give a token of the role "
+                        + needed.word()
+                        + " with --token-file FILE or DUNLIN_TOKEN";
+    }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.grpc;
+
+import dev.dunlin.controlplane.access.Role;
+import dev.dunlin.controlplane.workflow.Plan;
+
+/// The least role for each call, and for each kind of change.
+final class NeededRoles {
+    private static final String V1 = "dunlin.controlplane.v1.";
+
+    private NeededRoles() {}
+
+    /// Throws `IllegalStateException` for a method that has no role, so that a control plane with such a method does not start.
+    static Role toCall(String fullMethodName) {
+        return switch (fullMethodName) {
+            case "grpc.health.v1.Health/Check", "grpc.health.v1.Health/Watch" -> Role.NONE;
+            case "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
+                    V1 + "CheckService/Run",
+                    V1 + "ClusterService/GetStatus",
+                    V1 + "ClusterService/WatchStatus",
+                    V1 + "NodeService/List",
+                    V1 + "PlanService/Get",
+                    V1 + "WorkflowService/Get",
+                    V1 + "WorkflowService/List",
+                    V1 + "WorkflowService/Watch" ->
+                    Role.VIEWER;
+            case V1 + "FailoverService/Execute",
+                    V1 + "PlanService/Propose",
+                    V1 + "WorkflowService/Start",
+                    V1 + "WorkflowService/Cancel",
+                    V1 + "WorkflowService/Limit",
+                    V1 + "WorkflowService/Retry" ->
+                    Role.OPERATOR;
+            // Even a dry run sends the nodes' password to an address that the caller has chosen.
+            case V1 + "ClusterService/Create", V1 + "NodeService/Add", V1 + "NodeService/Remove" ->
+                    Role.ADMIN;
+            default -> throw new IllegalStateException(fullMethodName + " has no role");
+        };
+    }
+
+    /// {@return who may start, cancel, limit and retry a workflow of this kind}
+    static Role toSteer(Plan.Kind kind) {
+        return switch (kind) {
+            case REBALANCE_SLOTS, MIGRATE_SLOTS, FAILOVER -> Role.OPERATOR;
+            case CREATE_CLUSTER, ADD_NODE, REMOVE_NODE -> Role.ADMIN;
+        };
+    }
+}

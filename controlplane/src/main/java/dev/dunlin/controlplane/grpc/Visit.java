@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.grpc;
+
+import dev.dunlin.controlplane.access.Caller;
+import io.grpc.Grpc;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/// One call and who made it.
+///
+/// @param method such as `NodeService/Add`
+/// @param certificate the subject of the caller's certificate, empty without one
+record Visit(String method, Caller caller, String address, String certificate) {
+    static Visit of(ServerCall<?, ?> call, Caller caller) {
+        return new Visit(
+                shortName(call.getMethodDescriptor()),
+                caller,
+                address(call).map(InetAddress::getHostAddress).orElse("in-process"),
+                subject(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
+    }
+
+    static String shortName(MethodDescriptor<?, ?> method) {
+        String name = method.getFullMethodName();
+        return name.substring(name.lastIndexOf('.') + 1);
+    }
+
+    static Optional<InetAddress> address(ServerCall<?, ?> call) {
+        return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+                        instanceof InetSocketAddress peer
+                ? Optional.of(peer.getAddress())
+                : Optional.empty();
+    }
+
+    private static String subject(@Nullable SSLSession session) {
+        try {
+            return session == null ? "" : session.getPeerPrincipal().getName();
+        } catch (SSLPeerUnverifiedException _) {
+            return "";
+        }
+    }
+
+    /// {@return the fields of a line in the log}
+    @Override
+    public String toString() {
+        return "method=%s caller=%s role=%s from=%s"
+                        .formatted(method, caller.name(), caller.role().word(), address)
+                + (certificate.isEmpty()
+                        ? ""
+                        : " certificate=\"" + certificate.replaceAll("[\\p{Cntrl}\"]", "?") + "\"");
+    }
+}

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.nodeclient;
+
+import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
+import dev.dunlin.controlplane.topology.HostPort;
+import io.lettuce.core.RedisCommandTimeoutException;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import java.security.cert.CertificateException;
+import java.util.Locale;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+
+/// Tells why a connection to a node did not come about, and which option may help.
+final class ConnectFailures {
+    private ConnectFailures() {}
+
+    static NodeException explain(HostPort node, Throwable error, boolean tls) {
+        String text = rootText(error);
+        var replied = NodeException.replied(node, text);
+        return replied.reason() == Reason.DENIED
+                ? replied
+                : new NodeException(node, Reason.UNREACHABLE, text, advice(error, tls));
+    }
+
+    private static String advice(Throwable error, boolean tls) {
+        String text = rootText(error).toLowerCase(Locale.ROOT);
+        boolean hungUp =
+                Stream.of("reset", "closed", "disconnected", "broken pipe")
+                        .anyMatch(text::contains);
+        if (!tls) {
+            return hungUp ? "if that is a TLS port, add --node-tls-ca FILE" : "";
+        }
+        if (has(error, CertificateException.class)) {
+            return "check that the node's certificate is valid, and signed by an authority in --node-tls-ca";
+        }
+        if (has(error, SslHandshakeTimeoutException.class)
+                || has(error, RedisCommandTimeoutException.class)) {
+            return "check that the node runs, and that this is its tls-port";
+        }
+        return hungUp || has(error, SSLException.class)
+                ? "check that this is the node's tls-port, and give a certificate that it trusts with --node-tls-cert FILE --node-tls-key FILE"
+                : "";
+    }
+
+    private static boolean has(Throwable error, Class<? extends Throwable> kind) {
+        return kind.isInstance(error) || (error.getCause() != null && has(error.getCause(), kind));
+    }
+
+    static String rootText(Throwable error) {
+        Throwable root = error;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        String text = root.getMessage();
+        return text == null ? root.getClass().getSimpleName() : text;
+    }
+}

@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.nodeclient;
+
+import static dev.dunlin.controlplane.nodeclient.ConnectFailures.rootText;
+
+import dev.dunlin.clusterbus.tls.TlsMaterial;
+import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
+import dev.dunlin.controlplane.topology.HostPort;
+import io.lettuce.core.ClientOptions;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.RedisException;
+import io.lettuce.core.RedisFuture;
+import io.lettuce.core.RedisURI;
+import io.lettuce.core.SocketOptions;
+import io.lettuce.core.SslOptions;
+import io.lettuce.core.SslVerifyMode;
+import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.output.CommandOutput;
+import io.lettuce.core.protocol.CommandArgs;
+import io.lettuce.core.protocol.ProtocolKeyword;
+import io.lettuce.core.protocol.ProtocolVersion;
+import io.lettuce.core.resource.ClientResources;
+import io.lettuce.core.resource.DefaultClientResources;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The connections to nodes: one for each database of a node that is used, kept until it breaks. A new one takes the credentials of that moment.
+///
+/// A connection that failed or timed out is closed, because a late reply would be taken for the reply to the next command. The
+/// next call opens a new one. Lettuce's own reconnecting is off: the steps decide what to do after a failure.
+///
+/// Thread: any.
+final class NodeConnections implements AutoCloseable {
+    static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+    private static final int QUEUE_COMMANDS_MAX = 20_000;
+
+    /// Keys and values are sent and received as raw bytes.
+    static final ByteArrayCodec CODEC = ByteArrayCodec.INSTANCE;
+
+    private final ClientResources resources;
+    private final RedisClient client;
+    private final Map<Place, CompletableFuture<StatefulRedisConnection<byte[], byte[]>>>
+            connections = new ConcurrentHashMap<>();
+
+    /// A database of a node. The database belongs to the connection, which all threads share.
+    private record Place(HostPort node, int database) {}
+
+    private final Credentials credentials;
+
+    NodeConnections(Credentials credentials) {
+        this.credentials = credentials;
+        resources =
+                DefaultClientResources.builder()
+                        .ioThreadPoolSize(2)
+                        .computationThreadPoolSize(2)
+                        .build();
+        client = RedisClient.create(resources);
+        client.setOptions(
+                ClientOptions.builder()
+                        .autoReconnect(false)
+                        .sslOptions(sslOptions(credentials.tls()))
+                        .protocolVersion(ProtocolVersion.RESP2)
+                        .requestQueueSize(QUEUE_COMMANDS_MAX)
+                        .disconnectedBehavior(ClientOptions.DisconnectedBehavior.REJECT_COMMANDS)
+                        .socketOptions(
+                                SocketOptions.builder().connectTimeout(CONNECT_TIMEOUT).build())
+                        .build());
+    }
+
+    private static SslOptions sslOptions(@Nullable Supplier<TlsMaterial> tls) {
+        var options = SslOptions.builder().jdkSslProvider().handshakeTimeout(COMMAND_TIMEOUT);
+        if (tls != null) {
+            // Lettuce builds a context for each connection.
+            options.sslContext(context -> {
+                TlsMaterial now = tls.get();
+                context.keyManager(now.keyManagers()).trustManager(now.trustManagers());
+            });
+        }
+        return options.build();
+    }
+
+    <T> T ask(
+            HostPort node,
+            ProtocolKeyword command,
+            CommandOutput<byte[], byte[], T> output,
+            CommandArgs<byte[], byte[]> args)
+            throws NodeException {
+        var connection = to(node, 0);
+        return await(
+                node, connection, send(node, connection, command, output, args), COMMAND_TIMEOUT);
+    }
+
+    /// {@return the connection to a database of the node, which all threads share}
+    StatefulRedisConnection<byte[], byte[]> to(HostPort node, int database) throws NodeException {
+        var connecting =
+                connections.compute(
+                        new Place(node, database),
+                        (place, known) ->
+                                known != null && isGood(known)
+                                        ? known
+                                        : logIn(place, credentials.passwords().get().all()));
+        try {
+            return connecting.get(
+                    CONNECT_TIMEOUT.plus(COMMAND_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException _) {
+            throw new NodeException(node, Reason.UNREACHABLE, "no connection in time");
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new NodeException(node, Reason.UNREACHABLE, "interrupted while connecting");
+        } catch (ExecutionException e) {
+            throw ConnectFailures.explain(node, e, credentials.tls() != null);
+        }
+    }
+
+    private static boolean isGood(
+            CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connecting) {
+        return switch (connecting.state()) {
+            case RUNNING -> true;
+            case SUCCESS -> connecting.resultNow().isOpen();
+            case FAILED, CANCELLED -> false;
+        };
+    }
+
+    private CompletableFuture<StatefulRedisConnection<byte[], byte[]>> logIn(
+            Place place, List<String> passwords) {
+        if (passwords.isEmpty()) {
+            return connect(place, "");
+        }
+        return connect(place, passwords.getFirst())
+                .exceptionallyCompose(e -> {
+                    var refusal = NodeException.replied(place.node(), rootText(e));
+                    if (refusal.wantsNoPassword()) {
+                        return connect(place, "");
+                    }
+                    return refusal.isWrongPassword() && passwords.size() > 1
+                            ? logIn(place, passwords.subList(1, passwords.size()))
+                            : CompletableFuture.failedFuture(e);
+                });
+    }
+
+    private CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connect(
+            Place place, String password) {
+        try {
+            var uri =
+                    RedisURI.builder()
+                            .withHost(place.node().host())
+                            .withPort(place.node().port())
+                            .withDatabase(place.database())
+                            .withSsl(credentials.tls() != null)
+                            // Nodes are reached by address. As between them, the authority counts.
+                            .withVerifyPeer(SslVerifyMode.CA)
+                            // Without these Lettuce sends no CLIENT SETINFO, which needs a right.
+                            .withLibraryName("")
+                            .withLibraryVersion("")
+                            .withTimeout(COMMAND_TIMEOUT);
+
+            if (!password.isEmpty() && credentials.user().isEmpty()) {
+                uri.withPassword(password.toCharArray());
+            } else if (!password.isEmpty()) {
+                uri.withAuthentication(credentials.user(), password.toCharArray());
+            }
+            return client.connectAsync(CODEC, uri.build()).toCompletableFuture();
+        } catch (RedisException | IllegalStateException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    <T> RedisFuture<T> send(
+            HostPort node,
+            StatefulRedisConnection<byte[], byte[]> connection,
+            ProtocolKeyword command,
+            CommandOutput<byte[], byte[], T> output,
+            CommandArgs<byte[], byte[]> args)
+            throws NodeException {
+        try {
+            // Nothing may come between another thread's ASKING and its command.
+            synchronized (connection) {
+                return connection.async().dispatch(command, output, args);
+            }
+        } catch (RedisException e) {
+            connection.close();
+            throw new NodeException(node, Reason.UNREACHABLE, rootText(e));
+        }
+    }
+
+    <T> T await(
+            HostPort node,
+            StatefulRedisConnection<byte[], byte[]> connection,
+            RedisFuture<T> future,
+            Duration timeout)
+            throws NodeException {
+        try {
+            return future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException _) {
+            connection.close();
+            throw new NodeException(
+                    node, Reason.TIMEOUT, "no answer in " + timeout.toMillis() + " ms");
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            connection.close();
+            throw new NodeException(node, Reason.TIMEOUT, "interrupted while waiting");
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause();
+            if (cause instanceof RedisCommandExecutionException) {
+                String text = String.valueOf(cause.getMessage());
+                if (text.startsWith("NOAUTH")) {
+                    // The node has got a password since; the next connection logs in.
+                    connection.close();
+                }
+                throw NodeException.replied(node, text);
+            }
+            connection.close();
+            throw new NodeException(node, Reason.UNREACHABLE, rootText(e));
+        }
+    }
+
+    @Override
+    public void close() {
+        connections.clear();
+        client.shutdown(Duration.ZERO, CONNECT_TIMEOUT);
+        resources
+                .shutdown(0, CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .awaitUninterruptibly();
+    }
+}

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.observe;
+
+import dev.dunlin.clusterbus.model.OpenSlot;
+import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.controlplane.health.Finding;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/// The metrics about findings, slots and nodes. Counts are left out while no node answers, because zero would be wrong.
+public final class ClusterMetrics {
+    private ClusterMetrics() {}
+
+    public static void register(Gauges gauges, Lookout lookout) {
+        gauges.flag(
+                "cluster_reachable",
+                "1 if a node answered at the last look.",
+                () -> lookout.last().snapshot() != null);
+        gauges.flag(
+                "cluster_healthy",
+                "1 if the cluster is reachable and no finding is an error.",
+                () -> isHealthy(lookout.last()));
+        gauges.single(
+                "last_look_timestamp_seconds",
+                "When the cluster was last looked at.",
+                () -> lookout.last().unixMs() / 1000.0);
+        gauges.series(
+                "findings",
+                "What clusterctl check would report.",
+                List.of("check", "severity"),
+                out -> findings(lookout.last(), out));
+        gauges.series(
+                "slots",
+                "Slots with and without an owner.",
+                List.of("state"),
+                ifSeen(lookout, ClusterMetrics::slots));
+        gauges.series(
+                "open_slots",
+                "Slots that are marked as migrating or importing.",
+                List.of(),
+                ifSeen(lookout, ClusterMetrics::openSlots));
+        gauges.series(
+                "nodes",
+                "Members of the cluster; up if they answer and have not failed.",
+                List.of("role", "state"),
+                ifSeen(lookout, ClusterMetrics::nodes));
+    }
+
+    private static Consumer<GaugeWithCallback.Callback> ifSeen(
+            Lookout lookout, BiConsumer<ClusterSnapshot, GaugeWithCallback.Callback> values) {
+        return out ->
+                Optional.ofNullable(lookout.last().snapshot())
+                        .ifPresent(snapshot -> values.accept(snapshot, out));
+    }
+
+    private static boolean isHealthy(Lookout.Look look) {
+        return look.snapshot() != null
+                && look.findings().stream()
+                        .noneMatch(finding -> finding.severity() == Finding.Severity.ERROR);
+    }
+
+    private static void findings(Lookout.Look look, GaugeWithCallback.Callback out) {
+        if (look.snapshot() == null) {
+            return;
+        }
+        for (var check : Finding.Check.values()) {
+            for (var severity : Finding.Severity.values()) {
+                long count =
+                        look.findings().stream()
+                                .filter(each ->
+                                        each.check() == check && each.severity() == severity)
+                                .count();
+                out.call((double) count, Gauges.label(check), Gauges.label(severity));
+            }
+        }
+    }
+
+    private static void slots(ClusterSnapshot snapshot, GaugeWithCallback.Callback out) {
+        int assigned = snapshot.topology().assigned().count();
+        out.call(assigned, "assigned");
+        out.call(Slot.COUNT - assigned, "unassigned");
+    }
+
+    private static void openSlots(ClusterSnapshot snapshot, GaugeWithCallback.Callback out) {
+        long count =
+                snapshot.openSlots().values().stream()
+                        .flatMap(List::stream)
+                        .map(OpenSlot::slot)
+                        .distinct()
+                        .count();
+        out.call((double) count);
+    }
+
+    private static void nodes(ClusterSnapshot snapshot, GaugeWithCallback.Callback out) {
+        for (boolean primary : List.of(true, false)) {
+            var nodes =
+                    snapshot.topology().nodes().stream()
+                            .filter(node -> node.isPrimary() == primary)
+                            .toList();
+            long up =
+                    nodes.stream()
+                            .filter(node ->
+                                    node.isUsable() && snapshot.silence(node.address()).isEmpty())
+                            .count();
+            String role = primary ? "primary" : "replica";
+            out.call((double) up, role, "up");
+            out.call((double) (nodes.size() - up), role, "down");
+        }
+    }
+}

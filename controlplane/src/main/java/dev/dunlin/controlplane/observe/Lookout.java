@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.observe;
+
+import dev.dunlin.controlplane.health.Finding;
+import dev.dunlin.controlplane.health.HealthChecks;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.workflow.Changes;
+import dev.dunlin.controlplane.workflow.Refused;
+import dev.dunlin.controlplane.workflow.WorkflowRunner;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Looks at the cluster every few seconds. So a scrape never waits for a node, and many scrapes put no load on the nodes.
+///
+/// Thread: looks on its own; any may read.
+public final class Lookout implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Lookout.class);
+    private static final long INTERVAL_SECONDS = 5;
+
+    /// @param snapshot null when no node answered
+    /// @param unixMs 0 before the first look
+    record Look(@Nullable ClusterSnapshot snapshot, List<Finding> findings, long unixMs) {}
+
+    private final Changes changes;
+    private final WorkflowRunner runner;
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofVirtual().name("lookout").factory());
+    private volatile Look last = new Look(null, List.of(), 0);
+
+    /// Begins to look.
+    public Lookout(Changes changes, WorkflowRunner runner) {
+        this.changes = changes;
+        this.runner = runner;
+        var _ = timer.scheduleWithFixedDelay(this::look, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    Look last() {
+        return last;
+    }
+
+    private void look() {
+        try {
+            boolean moving = !runner.running().isEmpty();
+            ClusterSnapshot snapshot = changes.snapshot();
+            last =
+                    new Look(
+                            snapshot,
+                            HealthChecks.run(snapshot, moving || !runner.running().isEmpty()),
+                            System.currentTimeMillis());
+        } catch (Refused | RuntimeException e) {
+            boolean news = last.snapshot() != null || last.unixMs() == 0;
+            if (news && !timer.isShutdown()) {
+                LOG.warn("the cluster cannot be seen reason=\"{}\"", e.getMessage());
+            }
+            last = new Look(null, List.of(), System.currentTimeMillis());
+        }
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.secrets;
+
+import dev.dunlin.clusterbus.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// How to log in at nodes, as options and environment say it.
+///
+/// @param user empty for the user `default`
+/// @param password empty for none; counts only without a file
+/// @param passwordFile has one password a line
+/// @param tls null for plain connections
+public record NodeLogin(
+        String user, String password, @Nullable Path passwordFile, @Nullable TlsFiles tls) {
+    /// {@return whether it opens nodes that a stranger could not use}
+    public boolean hasSecret() {
+        return !password.isEmpty() || passwordFile != null || (tls != null && tls.key() != null);
+    }
+
+    /// {@return the passwords as they are now}
+    public Passwords passwords() throws IOException {
+        if (passwordFile != null) {
+            return Passwords.read(passwordFile);
+        }
+        return new Passwords(password.isEmpty() ? List.of() : List.of(password));
+    }
+
+    /// Does not tell the password, because this may end up in a log.
+    @Override
+    public String toString() {
+        return "the login of " + (user.isEmpty() ? "default" : user);
+    }
+}

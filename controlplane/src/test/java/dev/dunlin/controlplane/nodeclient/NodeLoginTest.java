@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.nodeclient;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dunlin.clusterbus.testkit.Await;
+import dev.dunlin.clusterbus.testkit.RedisServer;
+import dev.dunlin.controlplane.secrets.Passwords;
+import dev.dunlin.controlplane.topology.HostPort;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Passwords as redis-server judges them.
+class NodeLoginTest {
+    private static final long NODE_TIMEOUT_MS = 15_000;
+
+    @TempDir Path temp;
+
+    @Test
+    void givenANodeThatGetsAPasswordLater_whenItIsTheSecondOneAndNotAscii_thenTheClientLogsIn()
+            throws Exception {
+        try (var node = RedisServer.start(temp, NODE_TIMEOUT_MS);
+                var client = client("wrong", "pä€ss word")) {
+            assertThat(client.info(address(node))).containsKey("role");
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest("pä€ss word".getBytes(UTF_8));
+            node.call("acl", "setuser", "default", "#" + HexFormat.of().formatHex(hash));
+            node.call("client", "kill", "type", "normal");
+
+            Await.until("the client is back", 30_000, () -> answers(client, node));
+        }
+    }
+
+    @Test
+    void givenANodeWithoutMigrate_whenItQuotesTheCommand_thenTheErrorHasNoPassword()
+            throws Exception {
+        try (var node =
+                        RedisServer.start(
+                                temp, NODE_TIMEOUT_MS, "--rename-command", "MIGRATE", "");
+                var client = client("planted")) {
+            node.call("config", "set", "requirepass", "planted");
+
+            assertThatThrownBy(() ->
+                            client.migrate(
+                                    address(node),
+                                    address(node),
+                                    0,
+                                    List.of(new byte[1]),
+                                    false,
+                                    Duration.ofSeconds(1)))
+                    .hasMessageContaining("unknown command")
+                    .hasMessageNotContaining("planted");
+        }
+    }
+
+    private static boolean answers(NodeClient client, RedisServer node) {
+        try {
+            return client.info(address(node)).containsKey("role");
+        } catch (NodeException _) {
+            return false;
+        }
+    }
+
+    private static HostPort address(RedisServer node) {
+        return new HostPort("127.0.0.1", node.port());
+    }
+
+    private static LettuceNodeClient client(String... passwords) {
+        return new LettuceNodeClient(
+                new Credentials("", () -> new Passwords(List.of(passwords)), null));
+    }
+}
