@@ -145,6 +145,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps getting wrong passwords"
           description: "ACL LOG shows who sends them."
+      - alert: DunlinCertificateExpiring
+        expr: |-
+          dunlin_certificate_expiry_timestamp_seconds{job=~".*dunlin.*"} - time() < 7 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has a certificate that expires within 7 days"
+          description: "Renew it, and see in the log that the node has read the new one."
   - name: dunlin-control-plane
     rules:
       - alert: DunlinClusterUnreachable

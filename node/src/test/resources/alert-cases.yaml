@@ -143,6 +143,14 @@ tests:
         exp_samples: [{labels: '{alertname="DunlinLoginsFailing",instance="bad"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'dunlin_certificate_expiry_timestamp_seconds{job="dunlin",instance="bad"}', values: 86400+0x20}
+      - {series: 'dunlin_certificate_expiry_timestamp_seconds{job="dunlin",instance="good"}', values: 2592000+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinCertificateExpiring",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'dunlin_controlplane_cluster_reachable{job="dunlin",instance="bad"}', values: 0+0x20}
       - {series: 'dunlin_controlplane_cluster_reachable{job="dunlin",instance="good"}', values: 1+0x20}
     promql_expr_test:

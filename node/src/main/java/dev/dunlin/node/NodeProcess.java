@@ -6,6 +6,7 @@ import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.ConfigException;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.IgnoredDirectives;
+import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.ProcessDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
@@ -81,7 +82,7 @@ final class NodeProcess {
     private Node start(Settings own) throws IOException, NodesConfException {
         ignored.watch(own);
         SharedSettings.Member member = shared.join(own);
-        int port = own.get(Directives.PORT);
+        int port = NetworkDirectives.mainPort(own);
         Node node =
                 Node.start(
                         own,

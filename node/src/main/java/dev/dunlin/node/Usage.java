@@ -27,7 +27,9 @@ final class Usage {
               --dir PATH                 Where files are kept; made when it is missing.
               --appendonly yes           Log every write to disk; --appendfsync always|everysec|no says how surely.
               --maxmemory 2gb            Refuse writes that would need more memory.
-              --requirepass SECRET       Clients must say AUTH SECRET first.
+              --requirepass-file PATH    Clients must say AUTH with a password from this file; --aclfile PATH has users.
+                                         Without a password, only this machine is served, unless --protected-mode no.
+              --tls-port N               Serve TLS, with --tls-cert-file, --tls-key-file and --tls-ca-cert-file.
               --cluster-enabled yes      Be a node of a cluster; then join nodes with redis-cli --cluster create.
               --cluster-node-timeout MS  A node that is silent so long has failed; 15000 when not given.
               --replicaof HOST PORT      Follow a primary (without a cluster).

@@ -75,6 +75,8 @@ final class NodeMetrics {
         page.gauge("redis_cluster_enabled", server.cluster(), "Whether the node runs in cluster mode.");
         page.counter("dunlin_loop_busy_seconds_total", node.stats().loop().busyUs() / 1e6,
                 "Time in which the node's thread ran or waited for a core. At a rate of 1 the node can do no more.");
+        node.certificates().stream().mapToLong(each -> each.getNotAfter().toInstant().getEpochSecond()).min().ifPresent(first ->
+                page.gauge("dunlin_certificate_expiry_timestamp_seconds", first, "When the first of the node's own certificates expires."));
     }
 
     private static void clients(Metrics page, InfoFacts.Clients clients, InfoFacts.Stats stats) {
@@ -86,7 +88,11 @@ final class NodeMetrics {
         page.counter("redis_rejected_connections_total", stats.rejectedConnections(), "Connections that were refused.");
         page.counters("dunlin_dropped_clients_total", by("limit", Map.of("input", stats.inputOverruns(), "output", stats.outputOverruns(), "memory", stats.eviction().clients())),
                 "Clients that were disconnected because their buffers exceeded a limit.");
-        page.counter("redis_acl_access_denied_auth_total", stats.failedLogins(), "Attempts to authenticate that failed.");
+        page.counter("redis_acl_access_denied_auth_total", stats.denied().logins(), "Attempts to authenticate that failed.");
+        page.counter("redis_acl_access_denied_cmd_total", stats.denied().commands(), "Calls refused because the user may not use the command.");
+        page.counter("redis_acl_access_denied_key_total", stats.denied().keys(), "Calls refused because the user may not use the key.");
+        page.counter("redis_acl_access_denied_channel_total", stats.denied().channels(), "Calls refused because the user may not use the channel.");
+        page.counter("dunlin_acl_access_denied_db_total", stats.denied().databases(), "Calls refused because the user may not use the database.");
         page.counter("redis_net_input_bytes_total", stats.clients().received() + stats.replication().received(),
                 "Bytes from clients and from the primary.");
         page.counter("redis_net_output_bytes_total", stats.clients().sent() + stats.replication().sent(),

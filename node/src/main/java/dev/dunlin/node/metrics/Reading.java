@@ -11,6 +11,7 @@ import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.ReplicaProgress;
 import dev.dunlin.node.replication.ReplicaState;
 import dev.dunlin.node.replication.Replication;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,8 @@ public record Reading(
         int slowCommands,
         Links links,
         InfoFacts.@Nullable Membership membership,
-        @Nullable ClusterView cluster) {
+        @Nullable ClusterView cluster,
+        List<X509Certificate> certificates) {
 
     /// The calls of one command.
     record Calls(String name, long count, double seconds, long rejected, long failed) {
@@ -104,7 +106,8 @@ public record Reading(
     }
 
     /// Reads a node. On its loop.
-    public static Reading of(InfoFacts facts, NodeServices node) {
+    public static Reading of(
+            InfoFacts facts, NodeServices node, List<X509Certificate> certificates) {
         List<InfoFacts.CommandCalls> commands = facts.commands();
         ClusterMember member = node.cluster();
         return new Reading(
@@ -121,6 +124,7 @@ public record Reading(
                 node.observation().log(CommandLog.Kind.SLOW).size(),
                 Links.of(node.replication(), node.clockMs()),
                 facts.membership(),
-                member == null ? null : member.view());
+                member == null ? null : member.view(),
+                certificates);
     }
 }

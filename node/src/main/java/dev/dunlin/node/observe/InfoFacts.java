@@ -49,6 +49,8 @@ public interface InfoFacts {
     /// @param executable absolute path of the program
     /// @param configFile absolute path, or empty
     /// @param addresses on which it listens for clients, as `bind` names them
+    /// @param tlsPort 0 for none, as for `port`
+    /// @param unixSocket its path, or empty
     /// @param shutdownMs how long a shutdown that is under way may still wait; null without one
     record Server(
             boolean cluster,
@@ -67,6 +69,8 @@ public interface InfoFacts {
             String executable,
             String configFile,
             List<String> addresses,
+            int tlsPort,
+            String unixSocket,
             @Nullable Long shutdownMs,
             String availabilityZone) {}
 
@@ -233,8 +237,11 @@ public interface InfoFacts {
             long writes,
             long inputOverruns,
             long outputOverruns,
-            long failedLogins,
+            Denied denied,
             Loop loop) {}
+
+    /// How often access was denied, by what it was denied for.
+    record Denied(long logins, long commands, long keys, long channels, long databases) {}
 
     /// Bytes since the node was started, and bytes per second now.
     record Traffic(long received, long sent, double receivedPerSecond, double sentPerSecond) {}

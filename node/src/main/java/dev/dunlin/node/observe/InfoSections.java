@@ -92,14 +92,23 @@ public final class InfoSections {
         if (server.shutdownMs() != null) {
             text.field("shutdown_in_milliseconds", server.shutdownMs());
         }
-        text.field(
-                        "listener0",
-                        "name=tcp,bind="
-                                + String.join(",bind=", server.addresses())
-                                + ",port="
-                                + server.port())
-                .field("availability_zone", server.availabilityZone())
+        listeners(text, server);
+        text.field("availability_zone", server.availabilityZone())
                 .field("dunlin_version", Version.DUNLIN);
+    }
+
+    /// Each kind has its own number, whichever others there are.
+    private static void listeners(InfoText text, InfoFacts.Server server) {
+        String addresses = ",bind=" + String.join(",bind=", server.addresses());
+        if (server.port() != 0) {
+            text.field("listener0", "name=tcp" + addresses + ",port=" + server.port());
+        }
+        if (!server.unixSocket().isEmpty()) {
+            text.field("listener1", "name=unix,bind=" + server.unixSocket());
+        }
+        if (server.tlsPort() != 0) {
+            text.field("listener2", "name=tls" + addresses + ",port=" + server.tlsPort());
+        }
     }
 
     private static void clients(InfoText text, InfoFacts.Clients clients) {
@@ -238,11 +247,12 @@ public final class InfoSections {
                 .field("reply_buffer_shrinks", 0)
                 .field("reply_buffer_expands", 0);
         loop(text, stats.loop());
-        // The only user may do everything, so nothing but a wrong password is refused.
-        text.field("acl_access_denied_auth", stats.failedLogins())
-                .field("acl_access_denied_cmd", 0)
-                .field("acl_access_denied_key", 0)
-                .field("acl_access_denied_channel", 0);
+        InfoFacts.Denied denied = stats.denied();
+        text.field("acl_access_denied_auth", denied.logins())
+                .field("acl_access_denied_cmd", denied.commands())
+                .field("acl_access_denied_key", denied.keys())
+                .field("acl_access_denied_channel", denied.channels())
+                .field("acl_access_denied_db", denied.databases());
     }
 
     private static void loop(InfoText text, InfoFacts.Loop loop) {

@@ -13,7 +13,10 @@ import dev.dunlin.node.loop.Transport;
 import dev.dunlin.node.metrics.MetricsPage;
 import dev.dunlin.node.metrics.Reading;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What a node serves over HTTP.
@@ -22,7 +25,11 @@ final class Endpoints {
 
     /// {@return the open port, or null if the node has none}
     static @Nullable HttpPort open(
-            Transport transport, NodeLoop loop, CommandContext context, NodeHealth health)
+            Transport transport,
+            NodeLoop loop,
+            CommandContext context,
+            NodeHealth health,
+            Supplier<List<X509Certificate>> certificates)
             throws IOException {
         Settings settings = context.services().settings();
         int port = settings.get(Directives.HTTP_PORT);
@@ -31,7 +38,13 @@ final class Endpoints {
         }
         var metrics =
                 new MetricsPage(
-                        loop, health, () -> Reading.of(new NodeFacts(context), context.services()));
+                        loop,
+                        health,
+                        () ->
+                                Reading.of(
+                                        new NodeFacts(context),
+                                        context.services(),
+                                        certificates.get()));
         return HttpPort.open(
                 transport,
                 settings.get(Directives.BIND),

@@ -377,7 +377,7 @@ public final class Node implements AutoCloseable, NodeServices {
         server = new RespServer(loop, transport, settings, network, clients, processor, stats);
         server.bind();
         health = new NodeHealth(loop::idleMs);
-        http = Endpoints.open(transport, loop, context, health);
+        http = Endpoints.open(transport, loop, context, health, network::certificates);
         // The bus considers a loop that does not turn stalled, so the
         // ticks must begin before it starts.
         Duties duties = duties();

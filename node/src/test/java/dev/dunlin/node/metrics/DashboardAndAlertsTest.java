@@ -5,6 +5,7 @@ import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.dunlin.clusterbus.testkit.Authority;
 import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
@@ -41,7 +42,8 @@ class DashboardAndAlertsTest {
     @Test
     void givenANodeOfAClusterAndAReplica_whenScraped_thenEveryMetricThatIsNamedExists()
             throws Exception {
-        List<Integer> ports = Ports.free(2);
+        List<Integer> ports = Ports.free(3);
+        Authority.Issued tls = new Authority(dir).issue("replica");
         try (Node primary =
                         TestNodes.start(
                                 dir.resolve("primary"),
@@ -52,8 +54,21 @@ class DashboardAndAlertsTest {
                                 "repl-diskless-sync-delay",
                                 "0");
                 Node replica =
-                        TestNodes.start(dir.resolve("replica"), "http-port", "" + ports.get(1))) {
+                        TestNodes.start(
+                                dir.resolve("replica"),
+                                "http-port",
+                                "" + ports.get(1),
+                                "tls-port",
+                                "" + ports.get(2),
+                                "tls-cert-file",
+                                tls.certificate().toString(),
+                                "tls-key-file",
+                                tls.key().toString(),
+                                "tls-ca-cert-file",
+                                tls.ca().toString())) {
             ask(replica, "REPLICAOF", "127.0.0.1", "" + primary.port());
+            assertThat(TestNodes.info(replica, "listener2"))
+                    .isEqualTo("name=tls,bind=127.0.0.1,port=" + ports.get(2));
             Set<String> exported = new TreeSet<>();
             for (Scrape page :
                     List.of(

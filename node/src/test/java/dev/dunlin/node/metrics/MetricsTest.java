@@ -11,6 +11,7 @@ import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.node.testkit.Programs;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +68,34 @@ class MetricsTest {
             assertThat(page.text()).doesNotContainIgnoringCase("planted");
             assertThat(page.value("redis_db_keys{db=\"other\"}")).isEqualTo(84);
             assertThat(page.value("redis_errors_total{err=\"other\"}")).isEqualTo(100);
+        }
+    }
+
+    @Test
+    void givenAUserWithFewRights_whenRefused_thenInfoAndMetricsCountEachReason() throws Exception {
+        try (Node node = start();
+                var client = new RawConnection(node.port())) {
+            client.call("ACL", "SETUSER", "planted", "on", ">planted", "+get", "+publish");
+            client.call("AUTH", "planted", "planted");
+            Map<String, String> refused =
+                    Map.of(
+                            "auth",
+                            "AUTH planted wrong",
+                            "cmd",
+                            "DEL a",
+                            "key",
+                            "GET a",
+                            "channel",
+                            "PUBLISH a b");
+
+            refused.forEach((reason, command) -> {
+                String field = "acl_access_denied_" + reason;
+                assertThat(TestNodes.info(node, field)).isEqualTo("0");
+                client.call(command.split(" "));
+                assertThat(TestNodes.info(node, field)).isEqualTo("1");
+                assertThat(Scrape.with(port, "redis_" + field + "_total", 1).text())
+                        .doesNotContain("planted");
+            });
         }
     }
 

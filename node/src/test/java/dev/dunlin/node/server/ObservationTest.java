@@ -30,6 +30,7 @@ class ObservationTest {
                     "acl_access_denied_cmd",
                     "acl_access_denied_key",
                     "acl_access_denied_channel",
+                    "acl_access_denied_db",
                     "listener0",
                     "pubsub_clients",
                     "watching_clients",

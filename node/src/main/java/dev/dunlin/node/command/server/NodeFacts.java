@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.server;
 
+import dev.dunlin.node.acl.Denial;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.ClientWait;
@@ -10,6 +11,7 @@ import dev.dunlin.node.command.KeyspaceStats;
 import dev.dunlin.node.command.LeaseWaits;
 import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.keyspace.Database;
@@ -23,7 +25,6 @@ import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.ReplicationInfo;
 import dev.dunlin.node.replication.ReplicationStats;
-import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.tracking.Tracking;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ public final class NodeFacts implements InfoFacts {
                 ProcessHandle.current().pid(),
                 Supervisor.isSystemd(settings),
                 observation.runId(),
-                services.port(),
+                settings.get(Directives.PORT),
                 ctx.nowMs(),
                 ctx.nowMs() - (ctx.clockMs() - observation.startMs()),
                 HZ,
@@ -78,6 +79,8 @@ public final class NodeFacts implements InfoFacts {
                 ProcessHandle.current().info().command().orElse(""),
                 file == null ? "" : file.toString(),
                 settings.get(Directives.BIND),
+                settings.get(NetworkDirectives.TLS_PORT),
+                settings.get(NetworkDirectives.UNIX_SOCKET),
                 services.shutdown().isUnderWay() ? services.shutdown().leftMs(ctx.clockMs()) : null,
                 settings.get(Directives.AVAILABILITY_ZONE));
     }
@@ -216,8 +219,18 @@ public final class NodeFacts implements InfoFacts {
                 stats.writes,
                 stats.inputOverruns,
                 stats.outputOverruns,
-                stats.errors().getOrDefault(RespError.WRONG_PASS.prefix(), 0L),
+                denied(),
                 observation.loop().facts());
+    }
+
+    private Denied denied() {
+        var log = ctx.access().log();
+        return new Denied(
+                log.count(Denial.Reason.AUTH),
+                log.count(Denial.Reason.COMMAND),
+                log.count(Denial.Reason.KEY),
+                log.count(Denial.Reason.CHANNEL),
+                log.count(Denial.Reason.DATABASE));
     }
 
     private static Subscriptions subscriptions(PubSub pubSub) {
