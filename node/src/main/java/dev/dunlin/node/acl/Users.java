@@ -23,20 +23,24 @@ public final class Users {
 
     private final Catalog catalog;
     private final BooleanSupplier allChannels;
-    private final Consumer<Set<User>> onChange;
+    private Consumer<Set<User>> onChange = _ -> {};
     private final Map<String, User> byName = new TreeMap<>();
     private final User defaultUser = new User(User.DEFAULT);
     private long heapBytes;
 
     /// @param allChannels whether a selector begins with all channels (`acl-pubsub-default`)
-    /// @param onChange is told of users that have been deleted or have new rights
-    public Users(Catalog catalog, BooleanSupplier allChannels, Consumer<Set<User>> onChange) {
+    public Users(Catalog catalog, BooleanSupplier allChannels) {
         this.catalog = catalog;
         this.allChannels = allChannels;
-        this.onChange = onChange;
+
         byName.put(User.DEFAULT, defaultUser);
         heapBytes = heapBytes(defaultUser);
         put(User.DEFAULT, everything());
+    }
+
+    /// Sets who is told of users that have been deleted or have new rights.
+    public void onChange(Consumer<Set<User>> listener) {
+        onChange = listener;
     }
 
     public User defaultUser() {
@@ -105,13 +109,20 @@ public final class Users {
 
     /// Makes these the only users; `default` must be among them.
     void replace(Map<String, Rights> declared) {
-        delete(byName.keySet().stream().filter(name -> !declared.containsKey(name)).toList());
+        Set<User> changed = new HashSet<>(byName.values());
+        remove(byName.keySet().stream().filter(name -> !declared.containsKey(name)).toList());
         declared.forEach(this::put);
-        onChange.accept(Set.copyOf(byName.values()));
+        onChange.accept(changed);
     }
 
     /// {@return how many of them existed} `default` must not be among them.
     public int delete(List<String> names) {
+        Set<User> deleted = remove(names);
+        onChange.accept(deleted);
+        return deleted.size();
+    }
+
+    private Set<User> remove(List<String> names) {
         Set<User> deleted = new HashSet<>();
         for (String name : names) {
             User user = byName.remove(name);
@@ -122,8 +133,7 @@ public final class Users {
                 deleted.add(user);
             }
         }
-        onChange.accept(deleted);
-        return deleted.size();
+        return deleted;
     }
 
     private User put(String name, Rights rights) {

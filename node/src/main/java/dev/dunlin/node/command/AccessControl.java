@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.node.acl.Denial;
@@ -11,6 +13,7 @@ import dev.dunlin.node.acl.Users;
 import dev.dunlin.node.config.AccessDirectives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.resp.RespError;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Logs clients in, and checks their commands against the rights of their users.
@@ -31,8 +34,7 @@ public final class AccessControl {
                         ctx.services().commands().catalog(),
                         () ->
                                 settings.get(AccessDirectives.ACL_PUBSUB_DEFAULT)
-                                        .equals("allchannels"),
-                        changed -> Revocation.enforce(ctx, changed));
+                                        .equals("allchannels"));
         sources = new UserSources(users, settings);
         call = new CheckedCall(ctx.keyspace().databases());
     }
@@ -78,6 +80,15 @@ public final class AccessControl {
             throw new CommandException(RespError.WRONG_PASS);
         }
         ctx.client().logIn(user);
+    }
+
+    /// Logs a client in as the first enabled user that its certificate names. If there is none, it remains `default`.
+    public void logInCertified(Client client, List<String> names) {
+        names.stream()
+                .map(name -> users.find(new String(name.getBytes(UTF_8), ISO_8859_1)))
+                .filter(user -> user != null && user.rights().isEnabled())
+                .findFirst()
+                .ifPresent(client::logIn);
     }
 
     /// {@return why the client may not run or queue a command, or null when it may}

@@ -135,6 +135,12 @@ public final class CommandRunner {
                                 : table.find(args.address(0), args.bytes(0));
         client.commandStarted(command, ctx.clockMs());
         RespError refusal = null;
+        if (command == null
+                && (args.is(0, "post") || args.is(0, "host:"))
+                && !client.fromPrimary()) {
+            // A web page can make a browser send HTTP to this port, with commands in the body.
+            client.closeAfterReplies();
+        }
         if (command == null) {
             refusal = unknownCommand(args);
         } else if (command.isContainer() && args.count() > 1) {

@@ -18,6 +18,9 @@ public final class Monitors {
     /// How many bytes may wait for one client.
     private static final long PENDING_BYTES_MAX = 32 << 20;
 
+    /// A line is made in the Java heap, with up to four characters for a byte.
+    private static final long SHOWN_BYTES_MAX = Runtime.getRuntime().maxMemory() / 32;
+
     private static final String HIDDEN = "\"" + Secrets.HIDDEN + "\"";
 
     private final Set<Client> clients = new LinkedHashSet<>();
@@ -77,7 +80,10 @@ public final class Monitors {
         text.append(client.isScript() ? "lua" : client.link().peerAddress()).append(']');
         for (int i = 0; i < args.count(); i++) {
             text.append(' ');
-            if (secrets.get(i)) {
+            if (text.length() / 4L + args.bytes(i) > SHOWN_BYTES_MAX) {
+                text.append("\"... (").append(args.count() - i).append(" more arguments)\"");
+                break;
+            } else if (secrets.get(i)) {
                 text.append(HIDDEN);
             } else {
                 quote(text, args.copy(i));

@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 
 /// Disconnects clients that go on receiving what their users may no longer ask for: messages, the commands of others, the replication stream.
 /// All other clients are checked at their next command.
-final class Revocation {
+public final class Revocation {
     private Revocation() {}
 
     /// @param changed users that have been deleted or have new rights
-    static void enforce(CommandContext ctx, Set<User> changed) {
+    public static void enforce(CommandContext ctx, Set<User> changed) {
         for (Client client : List.copyOf(ctx.services().clients())) {
             User user = ctx.access().userOf(client);
             if (!client.fromPrimary() && changed.contains(user) && !mayStay(ctx, client, user)) {

@@ -27,6 +27,7 @@ import dev.dunlin.node.command.LogWriter;
 import dev.dunlin.node.command.Migrator;
 import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.command.Persistence;
+import dev.dunlin.node.command.Revocation;
 import dev.dunlin.node.command.Shutdown;
 import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.config.BufferShares;
@@ -185,13 +186,16 @@ public final class Node implements AutoCloseable, NodeServices {
                 Directives.TRACKING_TABLE_MAX_KEYS);
         context = CommandContext.create(keyspace, this);
         clients = new ClientRegistry(this::clientGone);
+        clients.onCertified(context.access()::logInCertified);
+        new SecretFiles(loop, settings, background).start(context.access().sources());
         network =
                 new Network(
                         loop,
                         transport,
                         settings,
-                        () -> settings.get(Directives.REQUIRE_PASS).isEmpty(),
+                        () -> !context.access().users().requiresAuthentication(),
                         background);
+
         guards = new NodeGuards(hotSettings, new State());
         var log =
                 new ReplicationLog(ReplicationLog.CHUNK_BYTES, replicationConfig().backlogBytes());
@@ -223,7 +227,8 @@ public final class Node implements AutoCloseable, NodeServices {
                         random);
         settings.onChange(
                 () -> replication.configure(replicationConfig()), ReplicationSettings.ALL);
-        new SecretFiles(loop, settings, background).start(context.access().sources());
+
+        context.access().users().onChange(changed -> Revocation.enforce(context, changed));
         var arrivedKeys =
                 new ArrivedKeys(
                         keyspace,

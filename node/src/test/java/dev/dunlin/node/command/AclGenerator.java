@@ -7,7 +7,7 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /// Random rules of users, and random commands for them.
-final class AclGenerator {
+public final class AclGenerator {
     private static final List<String> NAMES =
             List.of("a", "b", "ab", "ba", "a:1", "b:1", "1", "2", "a*", "", "\u00e4");
     private static final List<String> PATTERNS =
@@ -117,7 +117,7 @@ final class AclGenerator {
     }
 
     /// {@return a command with as few arguments as it may have}
-    static List<String> call(Command row, Supplier<String> argument) {
+    public static List<String> call(Command row, Supplier<String> argument) {
         List<String> words = new ArrayList<>(List.of(row.name().split("\\|", -1)));
         while (words.size() < Math.abs(row.arity())) {
             words.add(argument.get());

@@ -387,4 +387,25 @@ class FullNodeTest {
             assertThat(node.ask("GETRANGE", "huge", "80000000", "-1")).isEqualTo("$end");
         }
     }
+
+    @Test
+    void givenAValueThatTheHeapCannotHold_whenItIsMonitoredAndRestored_thenTheNodeGoesOn()
+            throws Exception {
+        try (var node =
+                        start(
+                                List.of(
+                                        "-Xmx48m",
+                                        "-XX:MaxDirectMemorySize=256m",
+                                        "-XX:+ExitOnOutOfMemoryError"));
+                var monitor = new RawConnection(node.port());
+                var c = new RawConnection(node.port())) {
+            monitor.call("MONITOR");
+
+            assertThat(c.call("SET", "k", "x".repeat(25 << 20))).isEqualTo("+OK");
+
+            assertThat(monitor.reply()).endsWith("\"k\" \"... (1 more arguments)\"");
+            assertThat(c.call("RESTORE", "copy", "0", c.call("DUMP", "k").substring(1)))
+                    .endsWith("raise DUNLIN_HEAP");
+        }
+    }
 }

@@ -100,7 +100,7 @@ class ProtectedModeTest {
                     () -> Files.readString(log).contains("cluster bus link refused"));
             assertThat(cli(nodes, "CLUSTER", "INFO")).contains("messages_received:0");
 
-            cli(nodes, "CONFIG", "SET", "requirepass", "sesame");
+            cli(nodes, "ACL", "SETUSER", "default", ">sesame");
             assertThat(cli(nodes, "-h", OUTSIDE, "PING")).startsWith("NOAUTH");
             cli(nodes, "-p", 6380, "CONFIG", "SET", "protected-mode", "no");
             assertThat(cli(nodes, "-h", OUTSIDE, "-p", 6380, "CLUSTER", "MEET", OUTSIDE, 6379))

@@ -102,4 +102,17 @@ class ProtocolErrorsTest {
         int times = Integer.parseInt(text.substring(brace + 2, text.length() - 1));
         return text.substring(0, brace) + text.substring(brace - 1, brace).repeat(times - 1);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"POST / HTTP/1.1", "PUT / HTTP/1.1\r\nHost: localhost"})
+    void givenAnHttpRequest_whenItsBodyHasCommands_thenTheyDoNotRun(String head, @TempDir Path home)
+            throws Exception {
+        try (Node own = TestNodes.start(home);
+                var browser = new RawConnection(own.port())) {
+            browser.send(head + "\r\n\r\nSET planted 1\r\n");
+
+            assertThat(browser.isClosedByPeer()).isTrue();
+            assertThat(TestNodes.ask(own, "EXISTS", "planted")).isEqualTo(":0");
+        }
+    }
 }

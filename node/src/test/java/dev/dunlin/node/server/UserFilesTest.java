@@ -201,4 +201,21 @@ class UserFilesTest {
             assertThat(TestNodes.ask(node, "MGET", "a", "b", "c")).isEqualTo("[$1 $2 $-1]");
         }
     }
+
+    @Test
+    void
+            givenACertificateWithTheNameOfAUser_whenItsClientConnects_thenItIsThatUserWhileThatIsEnabled()
+                    throws Exception {
+        try (var servers = new TlsServers(dir)) {
+            var node =
+                    servers.node(
+                            "--tls-auth-clients-user CN",
+                            "--user client on +@all",
+                            "--user default off");
+
+            assertThat(node.ask("ACL", "WHOAMI")).isEqualTo("$client");
+            node.ask("ACL", "SETUSER", "client", "off");
+            assertThat(node.ask("ACL", "WHOAMI")).startsWith("-NOAUTH");
+        }
+    }
 }

@@ -20,12 +20,14 @@ import dev.dunlin.node.command.KeySpec;
 import dev.dunlin.node.command.MigrateRequest;
 import dev.dunlin.node.command.Secrets;
 import dev.dunlin.node.keyspace.Database;
+import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.persistence.rdb.DumpPayload;
 import dev.dunlin.node.persistence.rdb.FieldTimesTrailer;
 import dev.dunlin.node.persistence.rdb.LoadBatches;
 import dev.dunlin.node.persistence.rdb.RdbFormatException;
 import dev.dunlin.node.persistence.rdb.RdbLimits;
 import dev.dunlin.node.persistence.rdb.RdbRecord;
+import dev.dunlin.node.persistence.rdb.RdbType;
 import dev.dunlin.node.persistence.rdb.RdbValue;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -37,6 +39,8 @@ import java.util.List;
 ///
 /// Thread: handlers run on the node's loop and never block; a client that sends MIGRATE waits for the other node's answer.
 public final class MigrationCommands {
+    private static final long HEAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 3 * 2;
+
     private static final RespError INVALID_IDLE =
             RespError.of("ERR Invalid IDLETIME value, must be >= 0");
     private static final RespError INVALID_FREQUENCY =
@@ -109,6 +113,7 @@ public final class MigrationCommands {
         if (!DumpPayload.isIntact(args.address(3), args.bytes(3))) {
             throw new CommandException(RespError.DUMP_VERSION_OR_CHECKSUM);
         }
+        requireHeap(ctx, args);
         byte[] payload = args.copy(3);
         RdbValue value = decode(payload);
         long expireAtMs = ttlMs == 0 ? Database.NO_EXPIRY : absolute ? ttlMs : ctx.nowMs() + ttlMs;
@@ -160,6 +165,20 @@ public final class MigrationCommands {
         HashValue hash =
                 ctx.values().hashes().open(ctx.database(), args.slot(1), ref, args.hash(1));
         times.forEach(time -> hash.expire(time.field(), time.timeMs()));
+    }
+
+    /// The payload is copied to the Java heap; a string in it once more, and so is what the log gets. A full heap would end the node.
+    private static void requireHeap(CommandContext ctx, Args args) {
+        boolean isString = Memory.getByte(args.address(3)) == RdbType.STRING.code();
+        long bytes =
+                args.bytes(3) * (1L + (isString ? 1 : 0) + (ctx.effects().listening() ? 1 : 0));
+        if (bytes > HEAP_BYTES_MAX && !ctx.client().fromPrimary()) {
+            throw new CommandException(
+                    RespError.of(
+                            "ERR this payload needs a Java heap of "
+                                    + ((2 * bytes) >> 20)
+                                    + " MB; raise DUNLIN_HEAP"));
+        }
     }
 
     private static RdbValue decode(byte[] payload) {
