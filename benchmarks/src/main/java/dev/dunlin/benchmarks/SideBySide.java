@@ -205,6 +205,12 @@ public final class SideBySide implements Callable<Integer> {
     private boolean quick;
 
     @Option(
+            names = "--tls",
+            description =
+                    "Measure commands over TLS 1.3. Leaves out the other tests; needs openssl.")
+    private boolean tls;
+
+    @Option(
             names = "--pin",
             paramLabel = "SERVER,GENERATOR",
             defaultValue = "auto",
@@ -289,7 +295,14 @@ public final class SideBySide implements Callable<Integer> {
             for (ServerSpec each : specs) {
                 ServerProcess server = ServerProcess.start(each, pinning);
                 running.add(server);
-                String about = server.version() + ", " + String.join(" ", each.command());
+                if (tls) {
+                    server.useTls();
+                }
+                String about =
+                        server.version()
+                                + ", "
+                                + String.join(" ", each.command())
+                                + (tls ? ", over TLS" : "");
                 versions.put(each.name(), about);
                 report.note(each.name() + ": " + about);
             }
@@ -400,6 +413,12 @@ public final class SideBySide implements Callable<Integer> {
             }
             if (!OTHER_TESTS.contains(test) && !PersistenceTests.NAMES.contains(test)) {
                 commands.add(Command.valueOf(test.toUpperCase(Locale.ROOT)));
+            } else if (tls
+                    && requireNonNull(spec)
+                            .commandLine()
+                            .getParseResult()
+                            .hasMatchedOption("--test")) {
+                throw new IllegalArgumentException("--tls measures commands only, not " + test);
             }
         }
         if (pipelines.isEmpty() && clients.isEmpty() && valueBytes.isEmpty()) {
@@ -424,7 +443,7 @@ public final class SideBySide implements Callable<Integer> {
     }
 
     private boolean asksFor(String test) {
-        return tests.stream().anyMatch(test::equalsIgnoreCase);
+        return !tls && tests.stream().anyMatch(test::equalsIgnoreCase);
     }
 
     private Path resultFile() throws IOException {

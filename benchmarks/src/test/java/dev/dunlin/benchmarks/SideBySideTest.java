@@ -14,6 +14,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,26 @@ class SideBySideTest {
         assertThat(run("--server", "a=x", "--server", "a=y").output)
                 .contains("two servers have the same name");
         assertThat(run("--pin", "7").output).contains("pinning is auto, none");
+    }
+
+    @Test
+    void givenTls_whenBatchesTakeManyRecords_thenEveryReplyIsRead() {
+        String options =
+                "--tls --quick --pin none --wait 0 --tolerate 100 --rounds 1 --keys 100 -t get -P 16 -c 2 -d 20000";
+        Run run =
+                run(
+                        Stream.concat(
+                                        Stream.of(options.split(" ", -1)),
+                                        Stream.of(
+                                                "--server",
+                                                "one=" + REDIS,
+                                                "--results",
+                                                results.toString()))
+                                .toArray(String[]::new));
+
+        assertThat(run.exitCode).as(run.output).isZero();
+        assertThat(run.output).contains("over TLS", "GET");
+        assertThat(run("--tls", "--test", "memory").output).contains("commands only");
     }
 
     @Test

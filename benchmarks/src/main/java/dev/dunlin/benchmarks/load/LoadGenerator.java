@@ -7,6 +7,8 @@ import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,12 @@ public final class LoadGenerator implements AutoCloseable {
 
     /// Connects all clients of `workload` to 127.0.0.1:`port`.
     public LoadGenerator(int port, Workload workload) throws IOException {
+        this(port, null, workload);
+    }
+
+    /// Same, but with TLS unless `tls` is null.
+    public LoadGenerator(int port, @Nullable Supplier<SSLEngine> tls, Workload workload)
+            throws IOException {
         this.workload = workload;
         this.numbers = KeyNumbers.random(workload.keys());
         int variants = workload.command().requests().size();
@@ -50,7 +58,7 @@ public final class LoadGenerator implements AutoCloseable {
         for (int i = 0; i < variants; i++) {
             batches[i] = RequestBatch.of(workload, i);
         }
-        poller = new Poller();
+        poller = new Poller(tls);
         connections = new Connection[workload.clients()];
         subscribers = new Subscribers(poller, connections.length + 1, workload);
         try {

@@ -29,7 +29,7 @@ public final class LongRequest {
     /// @throws WrongReply when the reply is an error
     public static ProbeResult send(int port, List<String> words) throws IOException {
         byte[] request = encode(words);
-        try (var poller = new Poller()) {
+        try (var poller = new Poller(null)) {
             MemorySegment out = poller.allocate(request.length);
             MemorySegment.copy(request, 0, out, ValueLayout.JAVA_BYTE, 0, request.length);
             MemorySegment in = poller.allocate(RECEIVE_BYTES);

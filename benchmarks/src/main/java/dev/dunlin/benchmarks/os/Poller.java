@@ -2,6 +2,7 @@
 package dev.dunlin.benchmarks.os;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
+import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -9,6 +10,11 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 
 /// TCP connections to one port of 127.0.0.1, and the epoll instance that watches them.
 ///
@@ -35,9 +41,13 @@ public final class Poller implements AutoCloseable {
     private final MemorySegment events = arena.allocate((long) EVENT_BYTES * EVENTS_MAX, 8);
     private final MemorySegment oneEvent = arena.allocate(EVENT_BYTES, 8);
     private final int epoll;
+    private final @Nullable Supplier<SSLEngine> tls;
+    private final Map<Integer, TlsStream> streams = new HashMap<>();
 
+    /// @param tls makes the engine of each connection; null for plain TCP
     /// @throws IOException when the kernel gives no epoll instance
-    public Poller() throws IOException {
+    public Poller(@Nullable Supplier<SSLEngine> tls) throws IOException {
+        this.tls = tls;
         epoll = Kernel.epollCreate1(errno, Kernel.EPOLL_CLOEXEC);
         if (epoll < 0) {
             throw failed("epoll_create1");
@@ -68,6 +78,15 @@ public final class Poller implements AutoCloseable {
         // Best effort: a kernel without reno keeps its default.
         int _ = Kernel.setsockopt(errno, fd, Kernel.IPPROTO_TCP, Kernel.TCP_CONGESTION, reno, 4);
         control(Kernel.EPOLL_CTL_ADD, fd, token, false);
+        if (tls != null) {
+            var stream = new TlsStream(this, fd, tls.get());
+            streams.put(fd, stream);
+            try {
+                stream.shakeHands();
+            } catch (IOException e) {
+                throw closing(fd, e);
+            }
+        }
         return fd;
     }
 
@@ -97,8 +116,14 @@ public final class Poller implements AutoCloseable {
 
     /// {@return how many bytes of `data` from `offset` on the kernel took, or [#WOULD_BLOCK]}
     public int send(int fd, MemorySegment data, long offset, long bytes) throws IOException {
-        MemorySegment rest = offset == 0 ? data : data.asSlice(offset, bytes);
-        long sent = Kernel.send(errno, fd, rest, bytes, Kernel.MSG_DONTWAIT | Kernel.MSG_NOSIGNAL);
+        if (tls != null) {
+            return requireNonNull(streams.get(fd)).send(data.asSlice(offset, bytes));
+        }
+        return sendRaw(fd, offset == 0 ? data : data.asSlice(offset, bytes), bytes);
+    }
+
+    int sendRaw(int fd, MemorySegment data, long bytes) throws IOException {
+        long sent = Kernel.send(errno, fd, data, bytes, Kernel.MSG_DONTWAIT | Kernel.MSG_NOSIGNAL);
         if (sent < 0) {
             return blockedOr("send");
         }
@@ -109,6 +134,10 @@ public final class Poller implements AutoCloseable {
     ///
     /// @throws IOException also when the peer closed the connection
     public int receive(int fd, MemorySegment into) throws IOException {
+        return tls == null ? receiveRaw(fd, into) : requireNonNull(streams.get(fd)).receive(into);
+    }
+
+    int receiveRaw(int fd, MemorySegment into) throws IOException {
         long received = Kernel.recv(errno, fd, into, into.byteSize(), Kernel.MSG_DONTWAIT);
         if (received < 0) {
             return blockedOr("recv");
@@ -121,6 +150,7 @@ public final class Poller implements AutoCloseable {
 
     /// Closes a connection; the kernel stops watching it by itself.
     public void disconnect(int fd) {
+        streams.remove(fd);
         int _ = Kernel.close(errno, fd);
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.benchmarks.run;
 
-import dev.dunlin.benchmarks.load.LoadGenerator;
 import dev.dunlin.benchmarks.load.LoadResult;
 import dev.dunlin.benchmarks.load.Workload;
 import dev.dunlin.benchmarks.os.Pinning;
@@ -95,7 +94,7 @@ public final class ThroughputTest {
             throws IOException {
         var meter = new WindowMeter(server.pid(), pinning);
         LoadResult load;
-        try (var generator = new LoadGenerator(server.port(), workload)) {
+        try (var generator = server.connect(workload)) {
             load = generator.measure(warmUp, effort.measured(), meter);
         }
         return new Sample(
@@ -124,7 +123,7 @@ public final class ThroughputTest {
         if (loading == null) {
             return;
         }
-        try (var generator = new LoadGenerator(server.port(), loading)) {
+        try (var generator = server.connect(loading)) {
             generator.sendAll();
         }
         loaded.put(server, loading);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.benchmarks.server;
 
+import dev.dunlin.benchmarks.load.LoadGenerator;
+import dev.dunlin.benchmarks.load.Workload;
 import dev.dunlin.benchmarks.os.Pinning;
 import dev.dunlin.benchmarks.os.ProcessMemory;
 import java.io.IOException;
@@ -15,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 
 /// A running server, started on a free port, with persistence off unless directives
 /// say otherwise. Its directory is deleted with it, unless the caller provided one.
@@ -37,6 +42,8 @@ public final class ServerProcess implements AutoCloseable {
     private final Thread killer;
     private final ControlClient control;
     private final long pid;
+    private @Nullable Supplier<SSLEngine> tls;
+    private int tlsPort;
 
     private ServerProcess(
             ServerSpec spec, Path directory, boolean keepsDirectory, Process process, int port)
@@ -122,6 +129,17 @@ public final class ServerProcess implements AutoCloseable {
     /// {@return the port on 127.0.0.1}
     public int port() {
         return port;
+    }
+
+    /// Opens a TLS port, which [#connect] uses from now on.
+    public void useTls() throws IOException {
+        tlsPort = freePort();
+        tls = SelfSigned.serve(control, directory, tlsPort);
+    }
+
+    /// {@return the clients of `workload`, connected}
+    public LoadGenerator connect(Workload workload) throws IOException {
+        return new LoadGenerator(tls == null ? port : tlsPort, tls, workload);
     }
 
     /// {@return the process that serves; it is not the launcher's when that started a child}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.benchmarks.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+
+/// A certificate for one server, made with `openssl` in its directory.
+final class SelfSigned {
+    private static final String CERTIFICATE = "tls.crt";
+    private static final String KEY = "tls.key";
+
+    private SelfSigned() {}
+
+    /// Makes the certificate, and has a running server open a TLS port with it.
+    ///
+    /// @return engines for clients that trust it; they use BoringSSL, so that the generator keeps up with the server
+    static Supplier<SSLEngine> serve(ControlClient server, Path directory, int port)
+            throws IOException {
+        String command =
+                "openssl req -x509 -nodes -subj /CN=bench -newkey ec -pkeyopt ec_paramgen_curve:P-256 -keyout "
+                        + KEY
+                        + " -out "
+                        + CERTIFICATE;
+        Process openssl =
+                new ProcessBuilder(command.split(" ", -1))
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(openssl.getInputStream().readAllBytes(), UTF_8);
+        if (openssl.onExit().join().exitValue() != 0) {
+            throw new IOException("openssl has made no certificate: " + output);
+        }
+        server.ask(
+                "CONFIG",
+                "SET",
+                "tls-cert-file",
+                CERTIFICATE,
+                "tls-key-file",
+                KEY,
+                "tls-auth-clients",
+                "no",
+                "tls-port",
+                Integer.toString(port));
+        SslContext context =
+                SslContextBuilder.forClient()
+                        .trustManager(directory.resolve(CERTIFICATE).toFile())
+                        .endpointIdentificationAlgorithm(null)
+                        .build();
+        return () -> context.newEngine(ByteBufAllocator.DEFAULT);
+    }
+}
