@@ -16,6 +16,9 @@ HOST = os.environ.get("REDIS_HOST", "127.0.0.1")
 PORT = int(os.environ.get("REDIS_PORT", "6379"))
 CLUSTERED = os.environ.get("REDIS_CLUSTER") == "1"
 URL = f"redis://{HOST}:{PORT}"
+# With TLS: one file for certificate, key and authority.
+PEM = os.environ.get("REDIS_PEM")
+TLS = {"ssl": True, "ssl_certfile": PEM, "ssl_ca_certs": PEM} if PEM else {}
 # The cluster changes while this file exists. Touching it shows that there was a round.
 CHANGES = os.environ.get("CHANGES", "")
 # Whether a primary is killed meanwhile. What was done then may have lost its reply, and the client does it again.
@@ -48,7 +51,7 @@ def still_changing():
 
 def connect(**options):
     kind = RedisCluster if CLUSTERED else redis.Redis
-    return kind(host=HOST, port=PORT, **PATIENCE, **options)
+    return kind(host=HOST, port=PORT, **TLS, **PATIENCE, **options)
 
 
 @contextlib.contextmanager

@@ -2,6 +2,7 @@
 """bin/dev clients: runs programs that use well-known libraries, against one node and a cluster, and prints how they fared."""
 
 import argparse
+import os
 import signal
 import sys
 
@@ -24,6 +25,7 @@ def options():
     parser.add_argument("--only", metavar="NAME", action="append", choices=[program.name for program in PROGRAMS], help="run this program; may be repeated")
     parser.add_argument("--seconds", type=float, default=3, help="how long each program keeps a server busy (default: %(default)s)")
     parser.add_argument("--port", type=int, default=7401, help="port of the one node; the cluster takes the 10th to the 16th after it (default: %(default)s)")
+    parser.add_argument("--tls", action="store_true", help="run only the programs of redis-py, on one node with mutual TLS")
     return parser.parse_args()
 
 
@@ -35,10 +37,25 @@ def judge(result, known_error, known_word):
     return result.passed, "ok" if result.passed else "FAILED"
 
 
+def over_tls(chosen):
+    """Returns whether all programs of redis-py pass."""
+    folder = install("python")
+    passed = True
+    with OneNode(chosen.port) as node:
+        os.environ["REDIS_PEM"] = str(node.require_tls())
+        for program in (program for program in PROGRAMS if program.package == "redis"):
+            result = Trial(program, folder, node, False, chosen.seconds, None, False).run()
+            print(f"{program.name:<22} {'ok' if result.passed else 'FAILED'}: {result.text}")
+            passed = passed and result.passed
+    return passed
+
+
 def main():
     chosen = options()
     # Being ended ends the servers as well.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    if chosen.tls:
+        sys.exit(0 if over_tls(chosen) else 1)
     programs = [program for program in PROGRAMS if not chosen.only or program.name in chosen.only]
     folders = {language: install(language) for language in dict.fromkeys(program.language for program in programs)}
     failed = False

@@ -68,6 +68,16 @@ class OneNode:
     def clear(self):
         ask(self.port, "FLUSHALL")
 
+    def require_tls(self):
+        """Turns the port into one with mutual TLS. Returns a file with the certificate and the key that both sides use."""
+        pem = self.folder / "tls.pem"
+        request = "openssl req -x509 -nodes -newkey rsa:2048 -subj /CN=clients -addext subjectAltName=IP:127.0.0.1 -keyout -"
+        pem.write_bytes(subprocess.run(request.split(), check=True, capture_output=True).stdout)
+        reply = ask(self.port, f"CONFIG SET port 0 tls-port {self.port} tls-cert-file {pem.name} tls-key-file {pem.name} tls-ca-cert-file {pem.name}")
+        if reply != "+OK":
+            raise SystemExit(f"bin/dev clients: {reply}")
+        return pem
+
 
 class Cluster:
     def __init__(self, port):
