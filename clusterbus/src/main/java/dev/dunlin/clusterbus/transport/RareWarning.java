@@ -26,18 +26,19 @@ public final class RareWarning {
     }
 
     public void about(@Nullable SocketAddress peer, String reason) {
+        about(
+                peer instanceof InetSocketAddress inet
+                        ? NetUtil.toSocketAddressString(inet)
+                        : "?:0",
+                reason);
+    }
+
+    public void about(String peer, String reason) {
         long count = total.incrementAndGet();
         long nowNs = System.nanoTime();
         long dueNs = nextNs.get();
         if (nowNs - dueNs >= 0 && nextNs.compareAndSet(dueNs, nowNs + PAUSE_NS)) {
-            LOG.warn(
-                    "{} peer={} reason=\"{}\" total={}",
-                    what,
-                    peer instanceof InetSocketAddress inet
-                            ? NetUtil.toSocketAddressString(inet)
-                            : peer,
-                    reason,
-                    count);
+            LOG.warn("{} peer={} reason=\"{}\" total={}", what, peer, reason, count);
         }
     }
 }

@@ -42,6 +42,24 @@ class NodesConfTest {
                     + "vars currentEpoch 6 lastVoteEpoch 5\n\n\n\n";
 
     @Test
+    void givenTwoClientPorts_whenTheClusterUsesTls_thenItsTlsPortIsTheMainOne() throws Exception {
+        String file =
+                "a".repeat(40)
+                        + " 10.0.0.1:%s myself,master - 0 0 0 connected\nvars currentEpoch 0 lastVoteEpoch 0\n";
+        String plainFirst = file.formatted("6379@16380,,tls-port=6380");
+        PersistedState state = NodesConf.read(plainFirst, true);
+
+        assertThat(state.myself().address())
+                .isEqualTo(new NodeAddress("10.0.0.1", 6380, 16_380, 6379, null));
+        assertThat(NodesConf.write(state, true)).isEqualTo(plainFirst);
+        assertThat(NodesConf.read(file.formatted("6380@16380,,tcp-port=6379"), true))
+                .isEqualTo(state);
+        assertThat(NodesConf.read(plainFirst, false).myself().address().port()).isEqualTo(6379);
+        assertThat(NodesConf.read(file.formatted("6380@16380"), true).myself().address().port())
+                .isEqualTo(6380);
+    }
+
+    @Test
     void givenFileOfRedis70_whenRead_thenEveryFieldIsThere() throws Exception {
         PersistedState state = NodesConf.read(REDIS_70, false);
 

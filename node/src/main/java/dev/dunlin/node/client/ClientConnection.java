@@ -115,17 +115,19 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         activeAtMs = processor.nowMs();
-        boolean stranger =
-                socket.isInHandshake()
-                        || (!client.authenticated() && processor.requiresAuthentication());
-        holdAsStranger(stranger && !closed ? client.memoryBytes() : 0);
+        holdAsStranger(isStranger() && !closed ? client.memoryBytes() : 0);
+    }
+
+    /// {@return whether the client has yet to show who it is}
+    boolean isStranger() {
+        return socket.isInHandshake()
+                || (!client.authenticated() && processor.requiresAuthentication());
     }
 
     private void holdAsStranger(long bytes) {
-        long before = strangerBytes;
-        strangerBytes = bytes;
-        if (bytes != before && !strangers.resize(channel, before, bytes)) {
-            close();
+        if (bytes != strangerBytes) {
+            strangerBytes = bytes;
+            strangers.hold(this, bytes);
         }
     }
 
@@ -410,6 +412,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
             // Another node may have become primary meanwhile, so the writes of this
             // client may be lost. The node must not confirm them.
             close();
+        }
+        if (usesTls()) {
+            // Encrypting copies a message that many subscribers share, so there must be room first.
+            processor.memory().enforce();
         }
         boolean all = closed || replies.transmit(processor.safety());
         if (!closed) {

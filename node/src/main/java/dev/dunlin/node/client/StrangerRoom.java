@@ -2,19 +2,21 @@
 package dev.dunlin.node.client;
 
 import dev.dunlin.clusterbus.transport.RareWarning;
-import io.netty.channel.Channel;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /// Limits the buffers of all clients that have not authenticated or are in a TLS handshake, so that they cannot push other clients out of [ClientMemory].
 ///
-/// A client that takes no more than a handshake or AUTH needs does not count. So it gets in even when strangers have filled the room.
+/// When the room is full, the one that has been in it longest is disconnected. A real client needs it only for a moment, so it still gets in.
 ///
 /// Thread: owned by the node's loop.
 final class StrangerRoom {
-    private static final long FREE_BYTES = 8 * 1024;
+
     private static final long BYTES_MAX = 32L << 20;
 
     private final long limitBytes;
     private final RareWarning full = new RareWarning("client disconnected before authentication");
+    private final LinkedHashMap<ClientConnection, Long> holders = new LinkedHashMap<>();
     private long usedBytes;
 
     /// @param clientBytes what the buffers of all clients may take
@@ -22,22 +24,20 @@ final class StrangerRoom {
         limitBytes = Math.min(BYTES_MAX, clientBytes / 4);
     }
 
-    /// Notes that a stranger's buffers have changed their size.
-    ///
-    /// @return false if it must be disconnected
-    boolean resize(Channel stranger, long fromBytes, long toBytes) {
-        long growth = counted(toBytes) - counted(fromBytes);
-        usedBytes += growth;
-        if (growth <= 0 || usedBytes <= limitBytes) {
-            return true;
+    /// Notes what the buffers of a client take now; 0 if it is gone, or no stranger any more.
+    void hold(ClientConnection connection, long bytes) {
+        Long before = bytes == 0 ? holders.remove(connection) : holders.put(connection, bytes);
+        usedBytes += bytes - (before == null ? 0 : before);
+        while (usedBytes > limitBytes) {
+            Map.Entry<ClientConnection, Long> oldest = holders.pollFirstEntry();
+            usedBytes -= oldest.getValue();
+            // Its AUTH may have run since it was counted.
+            if (oldest.getKey().isStranger()) {
+                full.about(
+                        oldest.getKey().peerAddress(),
+                        "such clients take more than " + limitBytes + " bytes together");
+                oldest.getKey().close();
+            }
         }
-        full.about(
-                stranger.remoteAddress(),
-                "such clients take more than " + limitBytes + " bytes together");
-        return false;
-    }
-
-    private static long counted(long bytes) {
-        return bytes > FREE_BYTES ? bytes : 0;
     }
 }

@@ -139,6 +139,9 @@ class TlsPeersTest {
         second.await("$bar", "GET", "foo");
         redis.await("+OK", "CLUSTER", "REPLICATE", id(second));
         redis.await("$connected", "ROLE");
+        for (var voter : List.of(first, redis)) {
+            voter.await(" 12182\n", "CLUSTER", "NODES");
+        }
         first.await("slave", "CLUSTER", "NODES");
         second.await("slave", "CLUSTER", "NODES");
         try (var connection = second.connect()) {

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.clusterbus.testkit.Await;
+import dev.dunlin.clusterbus.testkit.Ports;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.SslOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -234,6 +236,37 @@ class TlsTest {
                     "disconnected",
                     30,
                     () -> admin.call("INFO", "clients").contains("connected_clients:1\r"));
+        }
+    }
+
+    @Test
+    void givenLittleMemory_whenALargeMessageGoesToManySubscribers_thenItsCopiesStayWithinTheLimit()
+            throws Exception {
+        int tlsPort = Ports.free();
+        List<RawConnection> subscribers = new ArrayList<>();
+        try (var node =
+                new ServerProcess(
+                        ServerProcess.Kind.DUNLIN,
+                        List.of("-Xmx128m", "-XX:MaxDirectMemorySize=64m"),
+                        dir,
+                        15_000,
+                        Programs.words(
+                                "--cluster-enabled no",
+                                "--tls-port",
+                                tlsPort,
+                                servers.server.serverOptions()))) {
+            TestNodes.await("the node answers", 120, node::answers);
+            for (int i = 0; i < 25; i++) {
+                subscribers.add(new RawConnection(tlsPort, servers.context.getSocketFactory()));
+                subscribers.getLast().call("SUBSCRIBE", "news");
+            }
+
+            assertThat(node.ask("PUBLISH", "news", "x".repeat(6 << 20))).isEqualTo(":25");
+
+            assertThat(node.ask("PING")).isEqualTo("+PONG");
+            assertThat(node.log()).doesNotContain("OutOfMemoryError", "ERROR");
+        } finally {
+            subscribers.forEach(RawConnection::close);
         }
     }
 

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.clusterbus.testkit.Authority;
+import dev.dunlin.clusterbus.testkit.Ports;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.SocketFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Many connections that never authenticate, at a node with little memory. `-Dstrangers=10000` runs the long form.
+class StrangersTest {
+    private static final int COUNT = Integer.getInteger("strangers", 400);
+
+    /// What the process may grow by: heap, direct memory and compiled code, and the TLS engine of each connection.
+    private static final long GROWTH_BYTES_MAX = (192L << 20) + COUNT * 24L * 1024;
+
+    private enum Habit {
+        SILENT(false, ""),
+        ASKS_FOR_512_MB(false, "*2\r\n$4\r\nAUTH\r\n$536870912\r\n" + "x".repeat(20_000)),
+        LONGEST_REQUEST_WITHOUT_ITS_END(
+                false, "*10\r\n" + ("$16384\r\n" + "x".repeat(16_384) + "\r\n").repeat(9)),
+        SILENT_AT_THE_TLS_PORT(true, ""),
+        HALF_A_TLS_HEADER(true, "\026\003"),
+        HALF_A_TLS_RECORD(true, "\026\003\001\076\200" + "\001".repeat(8000));
+
+        private final boolean tls;
+        private final String bytes;
+
+        Habit(boolean tls, String bytes) {
+            this.tls = tls;
+            this.bytes = bytes;
+        }
+    }
+
+    @TempDir private Path dir;
+
+    @Test
+    void givenACrowdOfStrangers_whenOthersWork_thenTheyAreServedAndMemoryIsBounded()
+            throws Exception {
+        var issued = new Authority(dir).issue("node");
+        SocketFactory tls = issued.files().load().context().getSocketFactory();
+        int tlsPort = Ports.free();
+        String[] options =
+                Programs.words(
+                        "--cluster-enabled no",
+                        "--maxclients",
+                        COUNT + 10,
+                        "--tls-port",
+                        tlsPort,
+                        issued.serverOptions());
+        try (var node =
+                new ServerProcess(
+                        ServerProcess.Kind.DUNLIN,
+                        List.of("-Xmx128m", "-XX:MaxDirectMemorySize=64m"),
+                        dir,
+                        15_000,
+                        options)) {
+            TestNodes.await("the node answers", 120, node::answers);
+            try (var regular = new RawConnection(tlsPort, tls)) {
+                regular.call("CONFIG", "SET", "requirepass", "sesame");
+                long beforeBytes = node.residentBytes();
+                for (Habit habit : Habit.values()) {
+                    List<RawConnection> crowd = new ArrayList<>();
+                    try {
+                        long slowestMs =
+                                gather(crowd, habit.tls ? tlsPort : node.port(), habit, regular);
+                        try (var newcomer = new RawConnection(tlsPort, tls)) {
+                            assertThat(newcomer.call("AUTH", "sesame")).isEqualTo("+OK");
+                            assertThat(newcomer.call("SET", "k", "x".repeat(1 << 20)))
+                                    .isEqualTo("+OK");
+                        }
+                        long grownBytes = node.residentBytes() - beforeBytes;
+                        System.out.printf(
+                                "%s: %d of %d connected, grown by %d MiB, slowest PING %d ms%n",
+                                habit, clients(regular) - 1, COUNT, grownBytes >> 20, slowestMs);
+                        assertThat(grownBytes).isLessThan(GROWTH_BYTES_MAX);
+                    } finally {
+                        crowd.forEach(RawConnection::close);
+                    }
+                    TestNodes.await("the crowd is gone", 60, () -> clients(regular) == 1);
+                }
+                assertThat(regular.call("INFO", "stats")).contains("evicted_clients:0");
+            }
+            assertThat(node.log()).doesNotContain("ERROR", "Exception");
+            assertThat(node.log().lines().count()).isLessThan(60);
+        }
+    }
+
+    /// {@return the longest time that the regular client has waited meanwhile, in milliseconds}
+    private static long gather(
+            List<RawConnection> crowd, int port, Habit habit, RawConnection regular) {
+        long slowestNs = 0;
+        for (int i = 0; i < COUNT; i++) {
+            var stranger = new RawConnection(port);
+            crowd.add(stranger);
+            try {
+                stranger.send(habit.bytes);
+            } catch (UncheckedIOException disconnected) {
+                stranger.close();
+            }
+            long startNs = System.nanoTime();
+            assertThat(regular.call("PING")).isEqualTo("+PONG");
+            slowestNs = Math.max(slowestNs, System.nanoTime() - startNs);
+        }
+        return slowestNs / 1_000_000;
+    }
+
+    private static int clients(RawConnection regular) {
+        return Integer.parseInt(
+                regular.call("INFO", "clients")
+                        .replaceAll("(?s).*connected_clients:(\\d+).*", "$1"));
+    }
+}
