@@ -18,12 +18,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /// Nodes and a control plane as processes, with every lock that docs/control-plane.md describes. Each secret begins with [#PLANTED].
 final class LockedCluster implements AutoCloseable {
     static final String PLANTED = "planted-secret-";
     static final Path MANUAL = Path.of("../docs/control-plane.md");
     static final long PATIENCE_MS = 120_000;
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /// @param plainPort 0 if it has none
     record Node(int tlsPort, int plainPort) {
@@ -39,6 +42,7 @@ final class LockedCluster implements AutoCloseable {
     final String server = "127.0.0.1:" + Ports.free();
     private final String http = "127.0.0.1:" + Ports.free();
     private final Path directory;
+    private final HttpClient browser = HttpClient.newHttpClient();
     private final Thread reaper = new Thread(() -> processes.forEach(Process::destroyForcibly));
 
     LockedCluster(Path directory) throws IOException {
@@ -142,9 +146,8 @@ final class LockedCluster implements AutoCloseable {
     }
 
     private void awaitAnswer(Await.Condition answers) throws Exception {
-        Await.until(
+        await(
                 "all processes answer",
-                PATIENCE_MS,
                 () -> {
                     assertThat(processes)
                             .as("their logs are in %s", directory)
@@ -181,18 +184,28 @@ final class LockedCluster implements AutoCloseable {
     }
 
     HttpResponse<String> page(String path) throws IOException, InterruptedException {
-        try (var browser = HttpClient.newHttpClient()) {
-            return browser.send(
-                    HttpRequest.newBuilder(URI.create("http://" + http + path)).build(),
-                    HttpResponse.BodyHandlers.ofString());
-        }
+
+        return browser.send(
+                HttpRequest.newBuilder(URI.create("http://" + http + path)).build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    /// Asks less often than [Await] does, because each question costs a handshake or a process.
+    static void await(String what, Await.Condition condition) throws Exception {
+        Await.until(
+                what,
+                PATIENCE_MS,
+                () -> {
+                    boolean holds = condition.holds();
+                    if (!holds) {
+                        LockSupport.parkNanos(POLL_NS);
+                    }
+                    return holds;
+                });
     }
 
     void awaitMetric(String sample) throws Exception {
-        Await.until(
-                sample,
-                PATIENCE_MS,
-                () -> page("/metrics").body().contains("\ndunlin_controlplane_" + sample));
+        await(sample, () -> page("/metrics").body().contains("\ndunlin_controlplane_" + sample));
     }
 
     String log() throws IOException {
@@ -202,6 +215,7 @@ final class LockedCluster implements AutoCloseable {
     /// Ends the processes; their files stay.
     @Override
     public void close() {
+        browser.close();
         processes.forEach(process -> process.destroyForcibly().onExit().join());
         Runtime.getRuntime().removeShutdownHook(reaper);
     }

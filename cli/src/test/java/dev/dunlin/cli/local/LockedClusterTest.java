@@ -11,7 +11,6 @@ import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.Pass;
 import dev.dunlin.cli.local.LockedCluster.Node;
 import dev.dunlin.clusterbus.testkit.Authority;
-import dev.dunlin.clusterbus.testkit.Await;
 import dev.dunlin.controlplane.v1.AddNodeRequest;
 import dev.dunlin.controlplane.v1.CreateClusterRequest;
 import dev.dunlin.controlplane.v1.RunCheckRequest;
@@ -79,8 +78,10 @@ class LockedClusterTest {
     }
 
     private void create() throws Exception {
-        cluster.startNode(REDIS, true);
-        cluster.startNode(REDIS, true);
+        // Slots move whole between Dunlins, and with MIGRATE to and from redis-server.
+        Path dunlin = DunlinNode.program(temp);
+        cluster.startNode(dunlin, true);
+        cluster.startNode(dunlin, true);
         cluster.startNode(REDIS, true);
         cluster.startNode(REDIS, false);
         cluster.write("tokens", TOKENS);
@@ -211,9 +212,8 @@ class LockedClusterTest {
                             .watchStatus(WatchStatusRequest.getDefaultInstance());
             assertThat(watch.next().getNodesCount()).isEqualTo(3);
             cluster.write("tokens", TOKENS.replace(PLANTED + "viewer", PLANTED + "renewed"));
-            Await.until(
+            LockedCluster.await(
                     "the new token counts",
-                    PATIENCE_MS,
                     () -> as("renewed").run("workflow", "list").status() == 0);
             moveTo(node(0));
             assertThatThrownBy(() -> watch.forEachRemaining(_ -> {}))
@@ -227,25 +227,21 @@ class LockedClusterTest {
         caller = second.issue("client");
         cluster.install("tls", second.issue("server"));
         cluster.install("node-tls", caller);
-        Await.until(
+        LockedCluster.await(
                 "the new authority counts",
-                PATIENCE_MS,
                 () -> as("admin").run("workflow", "list").status() == 0);
         assertThat(former.run("status").err()).contains("--tls-cert");
 
         // The nodes still have the first authority, so new connections show which one is in use.
-        Await.until(
+        LockedCluster.await(
                 "the nodes are strangers",
-                PATIENCE_MS,
                 () -> {
                     cluster.callAll("CLIENT KILL USER controlplane");
                     return as("admin").run("status").err().contains("signed by an authority");
                 });
         cluster.install("node-tls", cluster.authority.issue("renewed"));
-        Await.until(
-                "the nodes are known again",
-                PATIENCE_MS,
-                () -> as("admin").run("check").status() == 0);
+        LockedCluster.await(
+                "the nodes are known again", () -> as("admin").run("check").status() == 0);
     }
 
     private void metricsAreThoseThatOthersName() throws Exception {
