@@ -6,6 +6,7 @@ import dev.dunlin.controlplane.grpc.CheckService;
 import dev.dunlin.controlplane.grpc.ClusterService;
 import dev.dunlin.controlplane.grpc.FailoverService;
 import dev.dunlin.controlplane.grpc.Gate;
+import dev.dunlin.controlplane.grpc.Lobby;
 import dev.dunlin.controlplane.grpc.NodeService;
 import dev.dunlin.controlplane.grpc.PlanService;
 import dev.dunlin.controlplane.grpc.WorkflowService;
@@ -67,6 +68,7 @@ public final class ControlPlane implements AutoCloseable {
     private final Server server;
     private final Optional<Reconciler> reconciler;
     private final Renewals renewals;
+    private final Optional<Lobby> lobby;
     private @Nullable Lookout lookout;
     private @Nullable HttpPages pages;
     private volatile boolean ready;
@@ -84,6 +86,7 @@ public final class ControlPlane implements AutoCloseable {
             Optional<Upkeep> upkeep)
             throws IOException {
         this.renewals = renewals;
+        lobby = door.lobby();
         var credentials = Credentials.of(login, renewals);
         Files.createDirectories(dataDirectory);
         store = new WorkflowStore(dataDirectory.resolve("workflows"));
@@ -113,7 +116,7 @@ public final class ControlPlane implements AutoCloseable {
                                 wanted.platform(),
                                 Pacer.SYSTEM,
                                 Executors::newVirtualThreadPerTaskExecutor));
-        var gate = new Gate(door.rules());
+        Gate gate = door.gate();
         List<BindableService> services =
                 List.of(
                         new ClusterService(
@@ -216,6 +219,7 @@ public final class ControlPlane implements AutoCloseable {
             server.shutdownNow();
         }
         calls.shutdownNow();
+        lobby.ifPresent(Lobby::close);
         client.close();
         renewals.close();
         if (pages != null) {

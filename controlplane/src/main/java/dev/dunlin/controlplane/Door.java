@@ -6,6 +6,8 @@ import dev.dunlin.clusterbus.tls.TlsMaterial;
 import dev.dunlin.controlplane.access.AccessRules;
 import dev.dunlin.controlplane.access.Role;
 import dev.dunlin.controlplane.access.Tokens;
+import dev.dunlin.controlplane.grpc.Gate;
+import dev.dunlin.controlplane.grpc.Lobby;
 import dev.dunlin.controlplane.grpc.RenewedSslContext;
 import dev.dunlin.controlplane.secrets.Renewals;
 import io.grpc.ServerBuilder;
@@ -13,6 +15,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +25,12 @@ import org.slf4j.LoggerFactory;
 /// Where callers come in, and who is let in.
 ///
 /// @param tls null without TLS
-record Door(ServerBuilder<?> builder, AccessRules rules, @Nullable Supplier<TlsMaterial> tls) {
+/// @param lobby empty in-process; to be closed after the server
+record Door(
+        ServerBuilder<?> builder,
+        Gate gate,
+        @Nullable Supplier<TlsMaterial> tls,
+        Optional<Lobby> lobby) {
     private static final Logger LOG = LoggerFactory.getLogger(Door.class);
     private static final long KEEP_ALIVE_SECONDS = 20;
     private static final long HANDSHAKE_SECONDS = 20;
@@ -31,7 +39,11 @@ record Door(ServerBuilder<?> builder, AccessRules rules, @Nullable Supplier<TlsM
 
     /// {@return a door that only this process can reach, under `name`}
     static Door inProcess(String name) {
-        return new Door(InProcessServerBuilder.forName(name), AccessRules.OPEN, null);
+        return new Door(
+                InProcessServerBuilder.forName(name),
+                new Gate(AccessRules.OPEN, _ -> {}),
+                null,
+                Optional.empty());
     }
 
     /// {@return the port that `options` describe}
@@ -64,7 +76,8 @@ record Door(ServerBuilder<?> builder, AccessRules rules, @Nullable Supplier<TlsM
         if (!options.listen().getAddress().isLoopbackAddress()) {
             warn(options, rules);
         }
-        return new Door(builder, rules, tls);
+        var lobby = new Lobby(builder);
+        return new Door(builder, new Gate(rules, lobby::admitted), tls, Optional.of(lobby));
     }
 
     private static Tokens tokens(Path file) throws IOException {

@@ -9,6 +9,7 @@ import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
@@ -19,6 +20,8 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.net.InetAddress;
+import java.net.SocketAddress;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Lets a call through only if its caller has the role for it. That is decided from the headers, before the request is read.
@@ -31,9 +34,12 @@ public final class Gate implements ServerInterceptor {
     private static final Context.Key<Visit> VISIT = Context.key("visit");
 
     private final AccessRules rules;
+    private final Consumer<SocketAddress> admitted;
     private final Audit audit = new Audit();
 
-    public Gate(AccessRules rules) {
+    /// `admitted` is told the address of each caller who has a role.
+    public Gate(AccessRules rules, Consumer<SocketAddress> admitted) {
+        this.admitted = admitted;
         this.rules = rules;
     }
 
@@ -59,6 +65,10 @@ public final class Gate implements ServerInterceptor {
         } catch (StatusRuntimeException e) {
             call.close(e.getStatus(), e.getTrailers());
             return new ServerCall.Listener<>() {};
+        }
+        SocketAddress peer = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        if (peer != null && visit.caller().role() != Role.NONE) {
+            admitted.accept(peer);
         }
         var watched =
                 new SimpleForwardingServerCall<Q, R>(call) {

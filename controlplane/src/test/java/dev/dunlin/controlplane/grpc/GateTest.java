@@ -14,6 +14,7 @@ import dev.dunlin.controlplane.v1.RunCheckRequest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
+import io.grpc.ConnectivityState;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -27,6 +28,8 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -103,20 +106,52 @@ class GateTest {
     }
 
     @Test
+    void givenTooManyStrangers_whenMoreConnect_thenTheOldestGoesAndACallerStays() throws Exception {
+        var options =
+                Options.parse(Map.of(), "--data-dir", temp.toString(), "--listen", "127.0.0.1:0");
+        var strangers = new ArrayList<Socket>();
+        try (var controlPlane = ControlPlane.listen(options, Optional.empty())) {
+            var channel =
+                    NettyChannelBuilder.forAddress("127.0.0.1", controlPlane.port())
+                            .usePlaintext()
+                            .build();
+            try {
+                assertThat(call(channel, "dunlin.controlplane.v1.WorkflowService/List"))
+                        .isEqualTo(Status.Code.OK);
+                for (int i = 0; i <= Lobby.STRANGERS_MAX; i++) {
+                    strangers.add(
+                            new Socket(InetAddress.getLoopbackAddress(), controlPlane.port()));
+                    assertThat(strangers.getLast().getInputStream().read()).isNotNegative();
+                }
+
+                // Less than the time that a handshake may take.
+                strangers.getFirst().setSoTimeout(10_000);
+                assertThat(strangers.getFirst().getInputStream().readAllBytes()).isNotEmpty();
+                assertThat(channel.getState(false)).isEqualTo(ConnectivityState.READY);
+            } finally {
+                channel.shutdownNow();
+                for (Socket stranger : strangers) {
+                    stranger.close();
+                }
+            }
+        }
+    }
+
+    @Test
     void givenACallWithoutARole_whenItIsToBeServed_thenThatIsRefused() {
         var service =
                 ServerServiceDefinition.builder("New")
                         .addMethod(descriptor("New/Call"), (_, _) -> new ServerCall.Listener<>() {})
                         .build();
 
-        assertThatThrownBy(() -> new Gate(AccessRules.OPEN).guard(() -> service))
+        assertThatThrownBy(() -> new Gate(AccessRules.OPEN, _ -> {}).guard(() -> service))
                 .hasMessage("New/Call has no role");
     }
 
     @Test
     void givenTheNodesPasswordButNoTokens_whenACallerIsNotOnLoopback_thenItIsRefused()
             throws Exception {
-        var gate = new Gate(AccessRules.of(null, null, false, true));
+        var gate = new Gate(AccessRules.of(null, null, false, true), _ -> {});
         var server =
                 InProcessServerBuilder.forName("gate")
                         .addService(gate.guard(new CheckServiceGrpc.CheckServiceImplBase() {}))
