@@ -18,6 +18,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -36,12 +38,15 @@ public final class RespServer implements AutoCloseable {
     /// Most bytes that one read takes. A batch of pipelined commands fits, and one connection cannot starve the others.
     private static final int READ_BYTES = 16 * 1024;
 
+    private static final long CLOSE_MS_MAX = 1000;
+
     private final NodeLoop loop;
     private final Transport transport;
     private final Settings settings;
     private final Admission admission;
     private final FileHandles handles;
     private final Listeners listeners;
+    private final ChannelGroup connections;
     private @Nullable UnixListener unix;
     private volatile int port;
 
@@ -56,6 +61,7 @@ public final class RespServer implements AutoCloseable {
         this.loop = loop;
         this.transport = transport;
         this.settings = settings;
+        this.connections = new DefaultChannelGroup(loop.eventLoop());
 
         this.handles =
                 new FileHandles(ProcessStats.fileHandlesMax(), ProcessStats.fileHandlesOpen());
@@ -141,6 +147,7 @@ public final class RespServer implements AutoCloseable {
                         new ChannelInitializer<>() {
                             @Override
                             protected void initChannel(Channel channel) {
+                                connections.add(channel);
                                 accepted.accept(channel);
                             }
                         });
@@ -192,6 +199,11 @@ public final class RespServer implements AutoCloseable {
     /// {@return the plain port, or else that for TLS; any thread}
     public int port() {
         return port;
+    }
+
+    /// Waits until the connections are closed. With io_uring and TLS that takes some turns of the loop, which must not end before. Not on the loop.
+    public void awaitDisconnected() {
+        connections.newCloseFuture().awaitUninterruptibly(CLOSE_MS_MAX);
     }
 
     @Override

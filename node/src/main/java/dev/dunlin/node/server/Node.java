@@ -812,6 +812,7 @@ public final class Node implements AutoCloseable, NodeServices {
         if (!problem.isEmpty()) {
             LOG.error("append-only file is not complete reason=\"{}\"", problem);
         }
+        server.awaitDisconnected();
         group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
         background.shutdownNow();
         keyspace.close();

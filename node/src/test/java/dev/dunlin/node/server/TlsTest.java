@@ -44,7 +44,7 @@ class TlsTest {
 
     private String handshake(TlsServers.Server node, Object... options) throws IOException {
         return Programs.output(
-                "QUIT\r\n",
+                "ACL WHOAMI\r\nQUIT\r\n",
                 "openssl",
                 "s_client",
                 "-ign_eof",
@@ -174,14 +174,17 @@ class TlsTest {
     @ValueSource(strings = {"-tls1_2", "-tls1_3"})
     void givenASession_whenAClientComesBack_thenItIsResumedOnlyWithCaching(String protocol)
             throws Exception {
-        var node = servers.node();
+        var node = servers.node("--tls-auth-clients-user CN", "--user client on +@all");
         Path session = dir.resolve("session");
         handshake(node, protocol, "-sess_out", session);
-        assertThat(handshake(node, protocol, "-sess_in", session)).contains("Reused, ", "+OK");
+        assertThat(handshake(node, protocol, "-sess_in", session))
+                .contains("Reused, ", "$6\r\nclient\r\n+OK");
 
         node.askPlain("CONFIG", "SET", "tls-session-caching", "no");
         handshake(node, protocol, "-sess_out", session);
-        assertThat(handshake(node, protocol, "-sess_in", session)).contains("New, ", "+OK");
+        assertThat(handshake(node, protocol, "-sess_in", session))
+                .contains("New, ", "+OK")
+                .doesNotContain("unexpected eof");
     }
 
     @Test
