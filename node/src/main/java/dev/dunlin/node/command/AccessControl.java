@@ -110,10 +110,14 @@ public final class AccessControl {
             return RespError.ofBytes(
                     (client.isScript() ? "ERR ACL failure in script: " : "NOPERM ") + text);
         }
-        if (transaction.isOpen() && command.name().equals("select")) {
+        return null;
+    }
+
+    /// Notes a SELECT in a transaction, because the commands after it are checked for that database.
+    void queued(Transaction transaction, Command command, Args args) {
+        if (command.name().equals("select") && !transaction.isBroken()) {
             transaction.selects(call.databaseAt(args, 1));
         }
-        return null;
     }
 
     /// {@return why a command that was queued may not run any more, or null when it may}

@@ -180,6 +180,7 @@ public final class CommandRunner {
         Command ready = java.util.Objects.requireNonNull(command);
         if (transaction.isOpen() && !TransactionCommands.runsInsideMulti(ready)) {
             transaction.add(ready, args);
+            ctx.access().queued(transaction, ready, args);
             if (transaction.queuedBytes()
                     > ctx.services().settings().get(Directives.QUERY_BUFFER_BYTES_MAX)) {
                 // Queued commands are input that was not processed yet, and the same limit applies.

@@ -11,7 +11,7 @@ public final class Transaction {
     private final List<QueuedCommand> queue = new ArrayList<>();
     private long queuedBytes;
 
-    /// The database of the last SELECT that is queued, or -1; only known for clients whose rights are checked.
+    /// The database of the last SELECT that is queued, or -1.
     private int selected = -1;
 
     private boolean open;
@@ -58,6 +58,7 @@ public final class Transaction {
 
     void markBroken() {
         broken = true;
+        selected = -1;
     }
 
     void markWatchedKeyChanged() {

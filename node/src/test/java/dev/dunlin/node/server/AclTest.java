@@ -148,6 +148,15 @@ class AclTest {
     }
 
     @Test
+    void givenAQueuedSelect_whenTheUserIsThenLimitedToThatDatabase_thenItsTransactionGoesOn() {
+        Stream.of("MULTI", "SELECT 1").forEach(this::ask);
+
+        allow("db=1");
+
+        assertThat(ask("SET a 1")).isEqualTo("+QUEUED");
+    }
+
+    @Test
     void givenAShortLog_whenManyAreRefused_thenItKeepsTheNewestAndNoPassword() {
         admin.call("CONFIG", "SET", "acllog-max-len", "2");
         allow("resetkeys");
