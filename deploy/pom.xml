@@ -20,6 +20,12 @@
   </properties>
 
   <dependencies>
+    <!-- For reading certificates. -->
+    <dependency>
+      <groupId>dev.dunlin</groupId>
+      <artifactId>dunlin-clusterbus</artifactId>
+    </dependency>
+
     <!-- What the image carries. -->
     <dependency>
       <groupId>dev.dunlin</groupId>

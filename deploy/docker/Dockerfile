@@ -13,7 +13,7 @@ COPY --chown=10001:10001 data/ /data/
 ENV JAVA_HOME=/opt/java PATH=/opt/java/bin:/usr/local/bin:/usr/bin:/bin LANG=C.UTF-8
 WORKDIR /data
 USER 10001:10001
-# 6379 clients, 16379 cluster bus, 8080 health, 7000 control plane.
+# 6379 clients, 16379 cluster bus, 8080 health and metrics, 7000 control plane.
 EXPOSE 6379 16379 8080 7000
 ENTRYPOINT ["/opt/java/bin/java", "@/opt/dunlin/java.options", "-XX:+UseSerialGC"]
 # Arguments are those of redis-server: `docker run dunlin dev.dunlin.node.Main --port 7001`. Other main classes: controlplane.Main and

@@ -5,7 +5,7 @@ output "endpoint" {
 }
 
 output "control_plane" {
-  description = "Address of the control plane's gRPC service, for clusterctl."
+  description = "Address of the control plane's gRPC service, for clusterctl. With a password or TLS, callers need a token: see controlPlane.tokensSecret."
   value       = "${var.name}-control.${var.namespace}.svc:${var.control_plane_port}"
 }
 

@@ -36,10 +36,66 @@ cluster:
   # -- that still owns slots. `helm uninstall` keeps them, too; NOTES.txt says what to do next.
   keepRemovedShards: true
   # -- Any other redis.conf directive, such as `maxmemory-policy: allkeys-lru`. A list writes the directive once per entry.
+  # -- Those that hold secrets, such as `user`, go into a Secret instead of the ConfigMap.
   config: {}
 
 # -- Client port of a node; the cluster bus listens 10,000 above it.
 port: 6379
+
+# Pods notice a changed Secret without a restart. Turning `auth` or `tls` on or off in a running cluster needs a restart of all nodes at once.
+auth:
+  # -- Whether clients need a password and nodes a secret for the cluster bus: true, false or auto. With auto, a new cluster gets both and an
+  # -- existing one stays as it is. `helm template` and Argo CD cannot tell which it is: there, auto means NO PASSWORD without `existingSecret`.
+  enabled: auto
+  # -- A Secret with the two keys below; empty means that the chart makes one with random values, whose name ends in -auth.
+  existingSecret: ""
+  # -- Its key with the passwords of the user `default`, one on each line. All are accepted; replicas send the first.
+  passwordKey: password
+  # -- Its key with the secrets of the cluster bus, one on each line, of at least 16 characters. Clients do not need them.
+  busSecretKey: bus-secret
+  # -- A Secret with an ACL file of further users. Leave `default` out of it: replicas and the control plane log in as that user.
+  usersSecret: ""
+  # -- Its key with that file.
+  usersKey: users.acl
+
+tls:
+  # -- Use TLS, and only TLS, for clients, replication, the cluster bus and the control plane. Probes and metrics stay plain HTTP.
+  enabled: false
+  # -- A Secret with tls.crt and tls.key. The certificate must be for servers and clients, and for the name *.NAMESPACE.svc.DOMAIN.
+  existingSecret: ""
+  certManager:
+    # -- Instead of `existingSecret`: the issuer from which cert-manager gets the certificate, such as {name: cache-ca, kind: Issuer}.
+    issuerRef: {}
+    # -- How long a certificate is valid, such as 720h; empty means cert-manager's default.
+    duration: ""
+  # -- A Secret with the authorities to trust; empty means the certificate's own Secret.
+  caSecret: ""
+  # -- Its key with their certificates.
+  caKey: ca.crt
+  # -- Whether clients show a certificate from one of these authorities: none, optional or required.
+  clientCertificates: none
+
+metrics:
+  serviceMonitor:
+    # -- Have the Prometheus Operator scrape nodes and control plane.
+    enabled: false
+    # -- Time between two scrapes, such as 30s; empty means Prometheus's default.
+    interval: ""
+    # -- Labels by which your Prometheus selects it, such as {release: kube-prometheus-stack}.
+    labels: {}
+  rules:
+    # -- A PrometheusRule with the alerts of files/alerts.yaml for this release; needs the ServiceMonitor.
+    enabled: false
+    # -- Labels by which your Prometheus selects it.
+    labels: {}
+  dashboard:
+    # -- A ConfigMap with the Grafana dashboard. It shows all releases, so turn it on in only one.
+    enabled: false
+    # -- Labels by which Grafana's sidecar finds it; empty means {grafana_dashboard: "1"}.
+    labels: {}
+
+# -- Format of the logs of nodes and control plane: text or json.
+logFormat: text
 
 memory:
   # -- Percentage of the memory limit that `maxmemory` gets; the rest is for the JVM, buffers and fragmentation.
@@ -83,6 +139,11 @@ controlPlane:
   kubernetes: true
   # -- An existing service account for it; empty means that one is created, unless `serviceAccount.create` is false.
   serviceAccountName: ""
+  # -- A Secret with the tokens of its callers, as lines of `ROLE NAME TOKEN`. Without one, the control plane of a cluster with a password
+  # -- or TLS serves only `kubectl exec` and `kubectl port-forward`.
+  tokensSecret: ""
+  # -- Its key with those lines.
+  tokensKey: tokens
   # -- Resources of its container.
   resources:
     requests:
@@ -111,7 +172,7 @@ pdb:
   unhealthyPodEvictionPolicy: IfHealthyBudget
 
 probes:
-  # -- Port on which a node says over HTTP whether it is alive (/live) and ready (/ready).
+  # -- Port on which a pod says over HTTP whether it is alive (/live) and ready (/ready), and serves /metrics.
   port: 8080
   # -- Seconds a probe may take before it counts as failed.
   timeoutSeconds: 5
@@ -131,6 +192,8 @@ networkPolicy:
   clients: []
   # -- Who may connect to the control plane, as NetworkPolicyPeers; empty means nobody from outside.
   operators: []
+  # -- Who may read metrics, as NetworkPolicyPeers; empty means Prometheus's pods in any namespace if there is a ServiceMonitor, else nobody.
+  monitors: []
 
 serviceAccount:
   # -- Create a service account for the nodes' pods; they get no token for it.

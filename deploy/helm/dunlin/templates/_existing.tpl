@@ -27,3 +27,15 @@
 {{- end -}}
 {{- $small -}}
 {{- end -}}
+
+{{/* "yes" when there is a Kubernetes to ask: even an empty list is an answer. */}}
+{{- define "dunlin.canAsk" -}}
+{{- if lookup "v1" "ConfigMap" .Release.Namespace "" }}yes{{ end -}}
+{{- end -}}
+
+{{/* dunlin.security of the cluster that exists, which may be what `helm uninstall` has left; empty when there is none. */}}
+{{- define "dunlin.runningSecurity" -}}
+{{- with lookup "v1" "ConfigMap" .Release.Namespace (include "dunlin.fullname" .) -}}
+{{- dig "metadata" "annotations" "dunlin.io/security" "none" . -}}
+{{- end -}}
+{{- end -}}

@@ -23,6 +23,10 @@
 {{- printf "%s-control" (include "dunlin.fullname" .) -}}
 {{- end -}}
 
+{{- define "dunlin.controlHost" -}}
+{{- printf "%s.%s.svc.%s" (include "dunlin.controlName" .) .Release.Namespace .Values.cluster.domain -}}
+{{- end -}}
+
 {{/* The name of a pod's own Service, which has the pod's name and an address that stays when the pod gets a new one. */}}
 {{- define "dunlin.nodeHost" -}}
 {{- printf "%s.%s.svc.%s" .pod .root.Release.Namespace .root.Values.cluster.domain -}}
@@ -39,6 +43,12 @@
 {{/* Values that the first chart did not have get their default here, too: `helm upgrade --reuse-values` uses the old chart's values. */}}
 {{- define "dunlin.httpPort" -}}
 {{- .Values.probes.port | default 8080 -}}
+{{- end -}}
+
+{{/* The same port as the nodes', or the next one if gRPC has that. */}}
+{{- define "dunlin.controlHttpPort" -}}
+{{- $port := include "dunlin.httpPort" . | int -}}
+{{- eq $port (int .Values.controlPlane.port) | ternary (add1 $port) $port -}}
 {{- end -}}
 
 {{/* The control plane's service account, or nothing when it gets none: then it forms the cluster, but changes no Kubernetes objects. */}}
@@ -125,11 +135,15 @@ helm.sh/resource-policy: keep
 {{- join "," $pods -}}
 {{- end -}}
 
-{{/* The control plane's arguments, which say what cluster to form and keep. No other template knows its command line. */}}
+{{/* The control plane's arguments, which say what cluster to form and keep. */}}
 {{- define "dunlin.controlArgs" -}}
 - dev.dunlin.controlplane.Main
 - --listen
 - {{ printf "0.0.0.0:%d" (int .Values.controlPlane.port) | quote }}
+- --http-listen
+- "0.0.0.0:{{ include "dunlin.controlHttpPort" . }}"
+- --log-format
+- {{ .Values.logFormat | default "text" }}
 - --data-dir
 - /data
 - --seeds
@@ -142,15 +156,16 @@ helm.sh/resource-policy: keep
 - --kubernetes
 - {{ include "dunlin.fullname" . }}
 {{- end }}
+{{- include "dunlin.controlSecurityArgs" . }}
 {{- end -}}
 
 {{/* The nodes' redis.conf. */}}
 {{- define "dunlin.redisConf" -}}
-# Written by Helm; the name of each pod follows on its command line.
+# Written by Helm; the name of each pod, TLS and the files with secrets follow on its command line.
 bind * -::*
 port {{ .Values.port }}
 http-port {{ include "dunlin.httpPort" . }}
-# No password yet: the NetworkPolicy decides who gets here.
+# Where there is a password, the command line turns this on again.
 protected-mode no
 dir /data
 maxmemory {{ include "dunlin.maxmemory" . }}
@@ -164,11 +179,11 @@ cluster-preferred-endpoint-type ip
 cluster-allow-replica-migration no
 # A primary whose pod is to end hands its slots to a replica first.
 auto-failover-on-shutdown yes
-{{- range $directive, $value := .Values.cluster.config }}
-{{- range (kindIs "slice" $value | ternary $value (list $value)) }}
-{{ $directive }} {{ if kindIs "bool" . }}{{ ternary "yes" "no" . }}{{ else if kindIs "float64" . }}{{ if eq . (floor .) }}{{ int64 . }}{{ else }}{{ . }}{{ end }}{{ else }}{{ . }}{{ end }}
+{{- if eq (toString .Values.logFormat) "json" }}
+log-format json
+log-timestamp-format iso8601
 {{- end }}
-{{- end }}
+{{- include "dunlin.directives" (dict "root" . "secret" false) }}
 {{- end -}}
 
 {{/* The arguments of a node; Kubernetes replaces $(NAME). */}}
@@ -180,6 +195,7 @@ auto-failover-on-shutdown yes
 # The node looks up the address of this name when it starts.
 - --cluster-announce-ip
 - {{ include "dunlin.nodeHost" (dict "root" . "pod" "$(POD_NAME)") | quote }}
+{{- include "dunlin.nodeSecurityArgs" . }}
 {{- end -}}
 
 {{/* The image's entrypoint with the JVM options of this container. */}}
@@ -195,7 +211,7 @@ auto-failover-on-shutdown yes
 {{- end }}
 {{- end -}}
 
-{{/* Asks the node over HTTP whether it is live or ready. */}}
+{{/* Asks a pod over HTTP whether it is live or ready. */}}
 {{- define "dunlin.probe" -}}
 httpGet:
   path: /{{ .check }}

@@ -25,3 +25,33 @@
 {{- fail "So many pods with such long names do not fit into one command line: shorten fullnameOverride or the namespace." -}}
 {{- end -}}
 {{- end -}}
+
+{{- define "dunlin.validateSecurity" -}}
+{{- $auth := .Values.auth | default dict -}}
+{{- $tls := .Values.tls | default dict -}}
+{{- $config := .Values.cluster.config | default dict -}}
+{{- if include "dunlin.auth" . -}}
+{{- if not (or $auth.existingSecret (include "dunlin.canAsk" .)) -}}
+{{- fail "Without access to Kubernetes, as in helm template and Argo CD, the chart would make a new password each time: set auth.existingSecret, or use --dry-run=server." -}}
+{{- end -}}
+{{- range $directive, $_ := pick $config "requirepass" "requirepass-file" "masterauth" "primaryauth" "masterauth-file" "cluster-bus-secret-file" -}}
+{{- fail (printf "cluster.config.%s conflicts with the Secret %s: remove it, or set auth.enabled=false." $directive (include "dunlin.authSecret" $)) -}}
+{{- end -}}
+{{- if and $auth.usersSecret (pick $config "user" "aclfile") -}}
+{{- fail "auth.usersSecret must hold all users: remove user and aclfile from cluster.config." -}}
+{{- end -}}
+{{- else if or $auth.existingSecret $auth.usersSecret -}}
+{{- fail "auth.enabled=false lets everybody in: remove it, or remove auth.existingSecret and auth.usersSecret." -}}
+{{- end -}}
+{{- $issuer := ($tls.certManager).issuerRef -}}
+{{- if $tls.enabled -}}
+{{- if eq (empty $tls.existingSecret) (empty $issuer) -}}
+{{- fail "tls.enabled needs one source of certificates: set either tls.existingSecret or tls.certManager.issuerRef." -}}
+{{- end -}}
+{{- range $directive, $_ := pick $config "tls-port" "tls-cluster" "tls-replication" "tls-cert-file" "tls-key-file" "tls-ca-cert-file" "tls-auth-clients" "tls-auto-reload-interval" -}}
+{{- fail (printf "cluster.config.%s follows from the values under tls: remove it." $directive) -}}
+{{- end -}}
+{{- else if or $tls.existingSecret $tls.caSecret $issuer (ne ($tls.clientCertificates | default "none") "none") -}}
+{{- fail "The values under tls have no effect yet: set tls.enabled=true, or remove them." -}}
+{{- end -}}
+{{- end -}}

@@ -1,5 +1,9 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 {{- include "dunlin.validate" . -}}
+{{- include "dunlin.validateSecurity" . -}}
+{{- if not (include "dunlin.auth" .) }}
+# WARNING: the chart gives this cluster no password. To have one, set auth.existingSecret.
+{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -7,10 +11,9 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "dunlin.labels" . | nindent 4 }}
-  {{- with include "dunlin.keep" . | trim }}
   annotations:
-    {{- . | nindent 4 }}
-  {{- end }}
+    dunlin.io/security: {{ include "dunlin.security" . }}
+    {{- include "dunlin.keep" . | trim | nindent 4 }}
 data:
   redis.conf: |
     {{- include "dunlin.redisConf" . | nindent 4 }}

@@ -34,23 +34,27 @@ spec:
             {{- include "dunlin.java" (dict "heapMiB" .Values.controlPlane.heapMiB "directMiB" 64 "options" (list "-XX:+UseSerialGC")) | nindent 12 }}
           args:
             {{- include "dunlin.controlArgs" . | nindent 12 }}
+          {{- with include "dunlin.clusterctlEnv" . | trim }}
+          env:
+            {{- . | nindent 12 }}
+          {{- end }}
           ports:
             - name: grpc
               containerPort: {{ .Values.controlPlane.port }}
+            - name: http
+              containerPort: {{ include "dunlin.controlHttpPort" . }}
+          # Kubernetes's gRPC probes cannot use TLS.
           startupProbe:
-            grpc:
-              port: {{ .Values.controlPlane.port }}
+            {{- include "dunlin.probe" (dict "check" "live") | nindent 12 }}
             periodSeconds: 5
             failureThreshold: 24
           livenessProbe:
-            grpc:
-              port: {{ .Values.controlPlane.port }}
+            {{- include "dunlin.probe" (dict "check" "live") | nindent 12 }}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 3
           readinessProbe:
-            grpc:
-              port: {{ .Values.controlPlane.port }}
+            {{- include "dunlin.probe" (dict "check" "ready") | nindent 12 }}
             periodSeconds: 10
             timeoutSeconds: 5
           resources:
@@ -62,7 +66,13 @@ spec:
               mountPath: /data
             - name: tmp
               mountPath: /tmp
+            {{- with include "dunlin.secretMount" (dict "root" . "component" "control-plane") }}
+            {{- . | nindent 12 }}
+            {{- end }}
       volumes:
+        {{- with include "dunlin.secretVolume" (dict "root" . "component" "control-plane") }}
+        {{- . | nindent 8 }}
+        {{- end }}
         - name: tmp
           emptyDir: {}
         {{- if not .Values.persistence.enabled }}

@@ -1,5 +1,10 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 {{- if .Values.networkPolicy.enabled }}
+{{- $monitors := .Values.networkPolicy.monitors }}
+{{- if and (not $monitors) ((.Values.metrics).serviceMonitor).enabled }}
+{{- $monitors = fromYamlArray "[{namespaceSelector: {}, podSelector: {matchExpressions: [{key: app.kubernetes.io/name, operator: In, values: [prometheus, prometheus-agent]}]}}]" }}
+{{- end }}
+# Probes need no rule: a machine always reaches its own pods.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -37,6 +42,13 @@ spec:
       ports:
         - protocol: TCP
           port: redis
+    {{- with $monitors }}
+    - from:
+        {{- toYaml . | nindent 8 }}
+      ports:
+        - protocol: TCP
+          port: http
+    {{- end }}
 {{- if .Values.controlPlane.enabled }}
 ---
 apiVersion: networking.k8s.io/v1
@@ -52,13 +64,22 @@ spec:
       {{- include "dunlin.selector" . | nindent 6 }}
       app.kubernetes.io/component: control-plane
   policyTypes: [Ingress]
-  {{- if .Values.networkPolicy.operators }}
+  {{- if or .Values.networkPolicy.operators $monitors }}
   ingress:
+    {{- with .Values.networkPolicy.operators }}
     - from:
-        {{- toYaml .Values.networkPolicy.operators | nindent 8 }}
+        {{- toYaml . | nindent 8 }}
       ports:
         - protocol: TCP
           port: grpc
+    {{- end }}
+    {{- with $monitors }}
+    - from:
+        {{- toYaml . | nindent 8 }}
+      ports:
+        - protocol: TCP
+          port: http
+    {{- end }}
   {{- else }}
   # No pod can connect; kubectl port-forward still works.
   ingress: []

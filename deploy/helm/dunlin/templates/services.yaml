@@ -99,5 +99,5 @@ spec:
     - name: grpc
       port: {{ .Values.controlPlane.port }}
       targetPort: grpc
-      appProtocol: kubernetes.io/h2c
+      appProtocol: {{ if (.Values.tls).enabled }}tls{{ else }}kubernetes.io/h2c{{ end }}
 {{- end }}

@@ -46,7 +46,7 @@ spec:
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-        checksum/config: {{ include "dunlin.redisConf" . | sha256sum }}
+        checksum/config: {{ print (include "dunlin.redisConf" .) (include "dunlin.secretConf" .) | sha256sum }}
     spec:
       serviceAccountName: {{ include "dunlin.serviceAccountName" . }}
       automountServiceAccountToken: false
@@ -137,7 +137,13 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            {{- with include "dunlin.secretMount" (dict "root" . "component" "node") }}
+            {{- . | nindent 12 }}
+            {{- end }}
       volumes:
+        {{- with include "dunlin.secretVolume" (dict "root" . "component" "node") }}
+        {{- . | nindent 8 }}
+        {{- end }}
         - name: config
           configMap:
             name: {{ include "dunlin.fullname" . }}

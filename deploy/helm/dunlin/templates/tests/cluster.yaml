@@ -27,6 +27,9 @@ spec:
         - {{ printf "%s.%s.svc.%s:%d" (include "dunlin.fullname" .) .Release.Namespace .Values.cluster.domain (int .Values.port) | quote }}
         # Helm itself gives up after 5 minutes.
         - "240"
+        {{- with include "dunlin.loginArgs" . | trim }}
+        {{- . | nindent 8 }}
+        {{- end }}
       resources:
         requests:
           cpu: 100m
@@ -38,6 +41,12 @@ spec:
       volumeMounts:
         - name: tmp
           mountPath: /tmp
+        {{- with include "dunlin.secretMount" (dict "root" . "component" "test") }}
+        {{- . | nindent 8 }}
+        {{- end }}
   volumes:
+    {{- with include "dunlin.secretVolume" (dict "root" . "component" "test") }}
+    {{- . | nindent 4 }}
+    {{- end }}
     - name: tmp
       emptyDir: {}

@@ -7,11 +7,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Uses a cluster as a client does, for `helm test`: `ClusterCheck HOST:PORT SECONDS`.
+/// Uses a cluster as a client does, for `helm test`: `ClusterCheck HOST:PORT SECONDS`, then the options of [Login].
 ///
 /// All slots must be served, every node must answer, and a key must be written, read and deleted on
 /// each primary. A cluster that is still forming gets `SECONDS` to become ready. The exit code is 0
@@ -27,15 +28,19 @@ public final class ClusterCheck {
 
     /// Runs and ends the process with the exit code.
     public static void main(String[] args) {
-        if (args.length != 2 || !args[0].matches(".+:\\d{1,5}") || !args[1].matches("\\d{1,6}")) {
-            System.out.println("usage: ClusterCheck HOST:PORT SECONDS");
+        Optional<Login> login =
+                args.length < 2
+                        ? Optional.empty()
+                        : Login.parse(List.of(args).subList(2, args.length));
+        if (login.isEmpty() || !args[0].matches(".+:\\d{1,5}") || !args[1].matches("\\d{1,6}")) {
+            System.out.println("usage: ClusterCheck HOST:PORT SECONDS " + Login.USAGE);
             System.exit(2);
         }
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.parseLong(args[1]));
         String reason = "";
         while (true) {
             try {
-                System.out.println(check(args[0]));
+                System.out.println(check(args[0], login.orElseThrow()));
                 return;
             } catch (IOException e) {
                 String now = String.valueOf(e.getMessage());
@@ -55,8 +60,8 @@ public final class ClusterCheck {
     /// {@return a line that says what works}
     ///
     /// @throws IOException with a message that says what does not work
-    static String check(String address) throws IOException {
-        try (var first = new RespConnection(address)) {
+    static String check(String address, Login login) throws IOException {
+        try (var first = new RespConnection(address, login)) {
             String[] primaries = new String[SLOTS];
             Set<String> replicas = new HashSet<>();
             readSlots(first, primaries, replicas);
@@ -68,7 +73,7 @@ public final class ClusterCheck {
                     String key = "dunlin-check:" + i;
                     String primary = primaries[(int) first.number("CLUSTER", "KEYSLOT", key)];
                     if (missing.remove(primary)) {
-                        var connection = new RespConnection(primary);
+                        var connection = new RespConnection(primary, login);
                         connections.put(primary, connection);
                         writeAndRead(connection, key);
                     }
@@ -79,7 +84,7 @@ public final class ClusterCheck {
                 }
             }
             for (String replica : replicas) {
-                try (var connection = new RespConnection(replica)) {
+                try (var connection = new RespConnection(replica, login)) {
                     connection.expect("PONG", "PING");
                 }
             }

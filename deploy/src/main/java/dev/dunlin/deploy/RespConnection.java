@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// A connection to one node: a command, then its reply.
 final class RespConnection implements AutoCloseable {
@@ -18,12 +19,14 @@ final class RespConnection implements AutoCloseable {
     private static final int REPLY_MAX = 1 << 20;
 
     private final String address;
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final InputStream in;
 
     /// @param address HOST:PORT
-    RespConnection(String address) throws IOException {
+    RespConnection(String address, Login login) throws IOException {
         this.address = address;
+        Optional<String> password = login.password();
+        socket = login.socket();
         int colon = address.lastIndexOf(':');
         try {
             socket.connect(
@@ -33,6 +36,9 @@ final class RespConnection implements AutoCloseable {
                     TIMEOUT_MS);
             socket.setSoTimeout(TIMEOUT_MS);
             in = new BufferedInputStream(socket.getInputStream());
+            if (password.isPresent() && !exchange("AUTH", password.get()).equals("OK")) {
+                throw new IOException("the password in " + login.passwordFile() + " is refused");
+            }
         } catch (IOException e) {
             socket.close();
             throw new IOException(address + ": " + e.getMessage(), e);
@@ -68,19 +74,23 @@ final class RespConnection implements AutoCloseable {
                 address + " answers " + String.join(" ", command) + " with " + answer);
     }
 
-    /// {@return a String, a Long or a List; an error is a String as well}
     private Object ask(String... command) throws IOException {
+        try {
+            return exchange(command);
+        } catch (IOException e) {
+            throw new IOException(address + ": " + e.getMessage(), e);
+        }
+    }
+
+    /// {@return a String, a Long or a List; an error is a String as well}
+    private Object exchange(String... command) throws IOException {
         var request = new StringBuilder("*" + command.length + "\r\n");
         for (String word : command) {
             request.append('$').append(word.getBytes(UTF_8).length).append("\r\n");
             request.append(word).append("\r\n");
         }
-        try {
-            socket.getOutputStream().write(request.toString().getBytes(UTF_8));
-            return reply();
-        } catch (IOException e) {
-            throw new IOException(address + ": " + e.getMessage(), e);
-        }
+        socket.getOutputStream().write(request.toString().getBytes(UTF_8));
+        return reply();
     }
 
     private Object reply() throws IOException {

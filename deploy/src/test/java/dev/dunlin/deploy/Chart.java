@@ -14,8 +14,10 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -23,10 +25,16 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// The chart as a real Helm renders it, with its objects read into Kubernetes's own classes.
 ///
@@ -38,15 +46,35 @@ final class Chart {
 
     private static final Map<String, Class<? extends HasMetadata>> KINDS =
             Map.of(
-                    "v1/ConfigMap", ConfigMap.class,
-                    "v1/Service", Service.class,
-                    "v1/ServiceAccount", ServiceAccount.class,
-                    "apps/v1/StatefulSet", StatefulSet.class,
-                    "v1/Pod", Pod.class,
-                    "rbac.authorization.k8s.io/v1/Role", Role.class,
-                    "rbac.authorization.k8s.io/v1/RoleBinding", RoleBinding.class,
-                    "networking.k8s.io/v1/NetworkPolicy", NetworkPolicy.class,
-                    "policy/v1/PodDisruptionBudget", PodDisruptionBudget.class);
+                    "v1/ConfigMap",
+                    ConfigMap.class,
+                    "v1/Secret",
+                    Secret.class,
+                    "v1/Service",
+                    Service.class,
+                    "v1/ServiceAccount",
+                    ServiceAccount.class,
+                    "apps/v1/StatefulSet",
+                    StatefulSet.class,
+                    "v1/Pod",
+                    Pod.class,
+                    "rbac.authorization.k8s.io/v1/Role",
+                    Role.class,
+                    "rbac.authorization.k8s.io/v1/RoleBinding",
+                    RoleBinding.class,
+                    "networking.k8s.io/v1/NetworkPolicy",
+                    NetworkPolicy.class,
+                    "policy/v1/PodDisruptionBudget",
+                    PodDisruptionBudget.class);
+
+    /// Kinds that other projects add to Kubernetes. Their fields are not checked.
+    private static final Set<String> CUSTOM_KINDS =
+            Set.of(
+                    "cert-manager.io/v1/Certificate",
+                    "monitoring.coreos.com/v1/ServiceMonitor",
+                    "monitoring.coreos.com/v1/PrometheusRule");
+
+    private static final ObjectMapper LENIENT = new ObjectMapper();
 
     private final List<HasMetadata> objects;
 
@@ -61,8 +89,24 @@ final class Chart {
 
     /// A Helm command to which a test can add values; calling it throws Helm's error message.
     static HelmTemplate helm(String values) {
-        return new HelmTemplate(FOLDER, RELEASE, NAMESPACE)
+        return helm(FOLDER, values);
+    }
+
+    private static HelmTemplate helm(Path chart, String values) {
+        return new HelmTemplate(chart, RELEASE, NAMESPACE)
                 .withValuesFile(Path.of("src/test/resources/values", values));
+    }
+
+    /// The library leaves hooks out. This renders a copy of the chart, in which the pod of `helm test` is an ordinary one.
+    static HelmTemplate withTestPod(String values, Path temp) throws IOException {
+        try (Stream<Path> files = Files.walk(FOLDER)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path copy = temp.resolve(file);
+                Files.createDirectories(copy.getParent());
+                Files.writeString(copy, Files.readString(file).replace("helm.sh/hook: test", ""));
+            }
+        }
+        return helm(temp.resolve(FOLDER), values);
     }
 
     static LintResult lint() {
@@ -84,6 +128,10 @@ final class Chart {
                 continue;
             }
             String kind = tree.path("apiVersion").asText() + "/" + tree.path("kind").asText();
+            if (CUSTOM_KINDS.contains(kind)) {
+                objects.add(LENIENT.treeToValue(tree, GenericKubernetesResource.class));
+                continue;
+            }
             Class<? extends HasMetadata> type = KINDS.get(kind);
             if (type == null) {
                 throw new IllegalArgumentException("no such kind: " + kind);
@@ -106,6 +154,31 @@ final class Chart {
                 .filter(object -> object.getMetadata().getName().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no " + type.getSimpleName() + " " + name));
+    }
+
+    JsonNode custom(String kind) {
+        return LENIENT.valueToTree(
+                objects.stream()
+                        .filter(object -> object.getKind().equals(kind))
+                        .findFirst()
+                        .orElseThrow());
+    }
+
+    /// {@return the ConfigMaps and Secrets, for [HelmTemplate#given]}
+    Map<String, String> stored() {
+        Map<String, String> stored = new HashMap<>();
+        for (HasMetadata object : objects) {
+            if (object instanceof ConfigMap || object instanceof Secret) {
+                String path =
+                        "/api/v1/namespaces/%s/%s/%s"
+                                .formatted(
+                                        NAMESPACE,
+                                        object.getPlural(),
+                                        object.getMetadata().getName());
+                stored.put(path, Serialization.asJson(object));
+            }
+        }
+        return stored;
     }
 
     /// The StatefulSets of nodes, in the shards' order.

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.Service;
@@ -22,12 +23,15 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +41,7 @@ class ChartTest {
     private static final String DEFAULT = "default.yaml";
     private static final String PRODUCTION = "production.yaml";
     private static final String SMALLEST = "smallest.yaml";
+    private static final String SECURE = "secure.yaml";
 
     @Test
     void givenTheChart_whenLintedStrictly_thenNothingIsWrong() {
@@ -47,7 +52,7 @@ class ChartTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {DEFAULT, PRODUCTION, SMALLEST})
+    @ValueSource(strings = {DEFAULT, PRODUCTION, SMALLEST, SECURE})
     void givenAnyValues_whenRendered_thenObjectsAreKnownLabelledAndNamedOnce(String values)
             throws JsonProcessingException {
         Chart chart = Chart.rendered(values);
@@ -95,7 +100,7 @@ class ChartTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {DEFAULT, PRODUCTION, SMALLEST})
+    @ValueSource(strings = {DEFAULT, PRODUCTION, SMALLEST, SECURE})
     void givenANode_whenItAnnouncesItself_thenThatIsAServiceForItsPodAlone(String values)
             throws JsonProcessingException {
         Chart chart = Chart.rendered(values);
@@ -185,11 +190,15 @@ class ChartTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {DEFAULT, PRODUCTION, SMALLEST})
-    void givenAnyPod_whenRendered_thenItPassesTheRestrictedPodSecurityStandard(String values)
-            throws JsonProcessingException {
-        for (StatefulSet set : Chart.rendered(values).all(StatefulSet.class)) {
-            PodSpec pod = set.getSpec().getTemplate().getSpec();
+    @ValueSource(strings = {DEFAULT, PRODUCTION, SMALLEST, SECURE})
+    void givenAnyPod_whenRendered_thenItPassesTheRestrictedPodSecurityStandard(
+            String values, @TempDir Path temp) throws IOException {
+        Chart chart = Chart.strict(Chart.withTestPod(values, temp).call());
+        List<PodSpec> pods = new ArrayList<>();
+        chart.all(StatefulSet.class)
+                .forEach(set -> pods.add(set.getSpec().getTemplate().getSpec()));
+        pods.add(chart.all(Pod.class).getFirst().getSpec());
+        for (PodSpec pod : pods) {
             assertThat(pod.getSecurityContext().getRunAsNonRoot()).isTrue();
             assertThat(pod.getSecurityContext().getSeccompProfile().getType())
                     .isEqualTo("RuntimeDefault");
@@ -203,7 +212,7 @@ class ChartTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {DEFAULT, PRODUCTION, SMALLEST})
+    @ValueSource(strings = {DEFAULT, PRODUCTION, SMALLEST, SECURE})
     void givenAnyPod_whenRendered_thenSelectorsPortsAndVolumesFitTogether(String values)
             throws JsonProcessingException {
         Chart chart = Chart.rendered(values);
@@ -339,19 +348,26 @@ class ChartTest {
     @Test
     void givenTheValuesOfAChartBefore_whenReused_thenWhatIsNewHasItsDefault()
             throws JsonProcessingException {
-        HelmTemplate reused = Chart.helm(DEFAULT);
+        Chart installed = Chart.rendered(DEFAULT);
+        HelmTemplate reused = Chart.helm(DEFAULT).given(installed.stored());
         for (String added :
                 List.of(
                         "probes.port",
                         "probes.readinessPeriodSeconds",
+                        "auth",
+                        "tls",
+                        "metrics",
+                        "logFormat",
+                        "networkPolicy.monitors",
+                        "controlPlane.tokensSecret",
+                        "controlPlane.tokensKey",
                         "memory.directMiB",
                         "controlPlane.kubernetes",
                         "controlPlane.serviceAccountName")) {
             reused.set(added, "null");
         }
 
-        assertThat(Chart.strict(reused.call()).objects())
-                .isEqualTo(Chart.rendered(DEFAULT).objects());
+        assertThat(Chart.strict(reused.call()).objects()).isEqualTo(installed.objects());
     }
 
     @Test
@@ -471,6 +487,7 @@ class ChartTest {
                         "Role orders-db-dunlin-shard-2",
                         "RoleBinding orders-db-dunlin-shard-2",
                         "ConfigMap orders-db-dunlin",
+                        "Secret orders-db-dunlin-auth",
                         "ServiceAccount orders-db-dunlin")
                 .doesNotContain("StatefulSet orders-db-dunlin-control");
         assertThat(Chart.rendered(SMALLEST).objects()).noneMatch(ChartTest::isKept);

@@ -11,15 +11,19 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterCheckTest {
+    private static final Login OPEN = new Login(null, null);
     private static final Map<String, String> WELL =
             Map.of(
                     "CLUSTER SLOTS", slots(16383),
@@ -46,6 +50,17 @@ class ClusterCheckTest {
                 .hasMessageContaining("SET dunlin-check:0 value EX 60 with CLUSTERDOWN is down");
     }
 
+    @Test
+    void givenAWrongPassword_whenChecked_thenItsFileIsNamedAndItIsNot(@TempDir Path temp)
+            throws IOException {
+        Path file = Files.writeString(temp.resolve("password"), "planted\r\nolder\r\n");
+
+        assertThatThrownBy(
+                        () -> check(with("AUTH planted", "-WRONGPASS\r\n"), new Login(file, null)))
+                .hasMessageContaining(file + " is refused")
+                .hasMessageNotContaining("planted");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {"$x\r\n", "$99999999999\r\n", "*-1\r\n", "*3\r\n:0\r\n", "\r\n", "HTTP\r\n"})
@@ -62,7 +77,7 @@ class ClusterCheckTest {
             address = "127.0.0.1:" + listener.getLocalPort();
         }
 
-        assertThatThrownBy(() -> ClusterCheck.check(address)).hasMessageStartingWith(address);
+        assertThatThrownBy(() -> ClusterCheck.check(address, OPEN)).hasMessageStartingWith(address);
     }
 
     private static Map<String, String> with(String command, String reply) {
@@ -78,9 +93,13 @@ class ClusterCheckTest {
 
     /// Checks a node that sends these replies, and closes the connection after any other command.
     private static String check(Map<String, String> replies) throws IOException {
+        return check(replies, OPEN);
+    }
+
+    private static String check(Map<String, String> replies, Login login) throws IOException {
         try (var listener = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().start(() -> acceptAll(listener, replies));
-            return ClusterCheck.check("127.0.0.1:" + listener.getLocalPort());
+            return ClusterCheck.check("127.0.0.1:" + listener.getLocalPort(), login);
         }
     }
 

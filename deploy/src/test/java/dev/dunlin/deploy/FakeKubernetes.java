@@ -8,14 +8,16 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 
 /// The part of the Kubernetes API that is needed to look up objects: the known kinds, and the objects that a test provides.
 final class FakeKubernetes implements AutoCloseable {
     private static final Map<String, String> KINDS =
             Map.of(
-                    "/apis/apps/v1", kinds("apps/v1", "statefulsets", "StatefulSet"),
-                    "/api/v1", kinds("v1", "persistentvolumeclaims", "PersistentVolumeClaim"));
+                    "/apis/apps/v1", kinds("apps/v1", "StatefulSet"),
+                    "/api/v1", kinds("v1", "PersistentVolumeClaim", "ConfigMap", "Secret"));
 
     private final HttpServer server;
     private final Map<String, String> objects;
@@ -44,9 +46,8 @@ final class FakeKubernetes implements AutoCloseable {
     private void answer(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
         String found = KINDS.getOrDefault(path, objects.get(path));
-        if (found == null && path.endsWith("/persistentvolumeclaims")) {
-            found =
-                    "{\"kind\":\"PersistentVolumeClaimList\",\"apiVersion\":\"v1\",\"metadata\":{},\"items\":[]}";
+        if (found == null && path.matches(".*/(persistentvolumeclaims|configmaps)")) {
+            found = "{\"kind\":\"List\",\"apiVersion\":\"v1\",\"metadata\":{},\"items\":[]}";
         }
         String missing =
                 "{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"status\":\"Failure\",\"reason\":\"NotFound\",\"code\":404}";
@@ -57,12 +58,19 @@ final class FakeKubernetes implements AutoCloseable {
         exchange.close();
     }
 
-    private static String kinds(String version, String name, String kind) {
+    private static String kinds(String version, String... kinds) {
+        var resources = new StringJoiner(",");
+        for (String kind : kinds) {
+            resources.add(
+                    """
+                    {"name":"%ss","singularName":"","namespaced":true,"kind":"%s","verbs":["get","list"]}
+                    """
+                            .formatted(kind.toLowerCase(Locale.ROOT), kind));
+        }
         return """
-        {"kind":"APIResourceList","apiVersion":"v1","groupVersion":"%s","resources":[
-          {"name":"%s","singularName":"","namespaced":true,"kind":"%s","verbs":["get","list"]}]}
+        {"kind":"APIResourceList","apiVersion":"v1","groupVersion":"%s","resources":[%s]}
         """
-                .formatted(version, name, kind);
+                .formatted(version, resources);
     }
 
     @Override

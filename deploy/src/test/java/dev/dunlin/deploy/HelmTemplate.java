@@ -30,8 +30,7 @@ final class HelmTemplate {
                         .withNamespace(namespace)
                         .withKubeVersion("1.31.0")
                         .dryRun()
-                        .clientOnly()
-                        .withDryRunOption(DryRun.SERVER);
+                        .clientOnly();
         withName(release);
     }
 
@@ -77,8 +76,17 @@ final class HelmTemplate {
 
     /// {@return the notes that Helm prints after an installation}
     String notes() {
+        return notes(DryRun.SERVER);
+    }
+
+    /// @param where `CLIENT` renders without asking Kubernetes, as Argo CD does
+    String notes(DryRun where) {
         try (var kubernetes = new FakeKubernetes(objects)) {
-            String output = install.withKubeConfigContents(kubernetes.config()).call().getOutput();
+            String output =
+                    install.withDryRunOption(where)
+                            .withKubeConfigContents(kubernetes.config())
+                            .call()
+                            .getOutput();
             return output.substring(output.indexOf(NOTES) + NOTES.length());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

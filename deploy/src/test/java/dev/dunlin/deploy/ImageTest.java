@@ -3,21 +3,18 @@ package dev.dunlin.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Authority;
 import dev.dunlin.clusterbus.testkit.Ports;
-import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.health.v1.HealthGrpc;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -43,34 +40,32 @@ class ImageTest {
     @TempDir private Path temp;
 
     private final Map<String, PodProcess> pods = new LinkedHashMap<>();
-    private Chart chart;
-    private Path config;
+    private final Map<String, String> secrets = new HashMap<>();
+    private final Map<String, String> objects = new ConcurrentHashMap<>();
+    private HelmTemplate helm;
+    private Path kubeconfig;
     private Path hosts;
     private FakeKubernetes kubernetes;
     private int port;
     private int httpPort;
     private int controlPort;
+    private Chart chart;
 
     @BeforeEach
     void render() throws IOException {
         port = Ports.free();
         httpPort = Ports.free();
         controlPort = Ports.free();
-        chart =
-                Chart.strict(
-                        Chart.helm("local.yaml")
-                                .set("port", port)
-                                .set("probes.port", httpPort)
-                                .set("controlPlane.port", controlPort)
-                                // The machine may be busy with other things.
-                                .set("cluster.nodeTimeoutMs", 10_000)
-                                .call());
-        config = Files.createDirectories(temp.resolve("config"));
-        for (var file : chart.all(ConfigMap.class).getFirst().getData().entrySet()) {
-            Files.writeString(config.resolve(file.getKey()), file.getValue());
-        }
-        kubernetes = new FakeKubernetes(statefulSets());
-        Files.writeString(config.resolve("kubeconfig"), kubernetes.config());
+        helm =
+                Chart.withTestPod("local.yaml", temp)
+                        .set("port", port)
+                        .set("probes.port", httpPort)
+                        .set("controlPlane.port", controlPort)
+                        // The machine may be busy with other things.
+                        .set("cluster.nodeTimeoutMs", 10_000);
+        chart = Chart.strict(helm.call());
+        kubernetes = new FakeKubernetes(objects);
+        kubeconfig = Files.writeString(temp.resolve("kubeconfig"), kubernetes.config());
         hosts = temp.resolve("hosts");
         var lines = new StringBuilder("127.0.0.1 localhost\n");
         for (Service service : chart.all(Service.class)) {
@@ -93,24 +88,85 @@ class ImageTest {
     }
 
     @Test
-    void givenTheChartsPods_whenTheyStart_thenTheyFormTheClusterAndServe()
+    void givenNoPasswordAndNoReplicas_whenThePodsStart_thenTheyFormTheClusterAndServe()
             throws IOException, InterruptedException {
-        tellAddresses(container(chart.named(StatefulSet.class, "orders-db-dunlin-control")));
+        chart =
+                Chart.strict(
+                        helm.set("cluster.replicas", 0)
+                                .set("cluster.acceptNoReplica", true)
+                                .call());
+
+        startAll();
+
+        thenHelmTestAndClusterctlSucceed();
+        thenAllEndWell();
+    }
+
+    @Test
+    void givenTlsUsersAndAPasswordFromSecrets_whenThePodsStart_thenOnlyThoseWhoHaveThemAreServed()
+            throws IOException, InterruptedException {
+        Authority.Issued issued =
+                new Authority(temp.resolve("ca")).issue("orders", "DNS:*.shop.svc.cluster.local");
+        secrets.put("certificate/tls.crt", Files.readString(issued.certificate()));
+        secrets.put("certificate/tls.key", Files.readString(issued.key()));
+        secrets.put("trust/ca.crt", Files.readString(issued.ca()));
+        secrets.put("login/redis.password", "planted-password");
+        secrets.put("login/bus-secret", "planted-secret-of-the-bus");
+        secrets.put("users/users.acl", "user reader on >planted-reader ~* +@read");
+        secrets.put("callers/tokens", "viewer alice planted-token-of-alice");
+        chart =
+                Chart.strict(
+                        helm.withValuesFile(Path.of("src/test/resources/values/secure.yaml"))
+                                .call());
+
+        startAll();
+
+        thenHelmTestAndClusterctlSucceed();
+        List<String> tls = issued.cliOptions();
+        assertThat(redisCli(tls, "dbsize")).contains("NOAUTH");
+        assertThat(redisCli(tls, "--user reader -a planted-reader dbsize")).isEqualTo("0");
+        assertThat(redisCli(tls, "--user reader -a planted-reader del a")).contains("NOPERM");
+        assertThat(redisCli(tls, "-a planted-password flushall")).contains("unknown command");
+        assertThat(redisCli(tls, "-a planted-password ping")).isEqualTo("PONG");
+        assertThat(redisCli(List.of(), "-a planted-password ping")).doesNotContain("PONG");
+        assertThat(
+                        redisCli(
+                                List.of("--tls", "--cacert", issued.ca().toString()),
+                                "-a planted-password ping"))
+                .doesNotContain("PONG");
+        secrets.put("callers/tokens", "admin mallory a-token-that-nobody-knows");
+        thenItEndsWith(7, "stranger", clusterctl());
+        thenAllEndWell();
+        for (PodProcess pod : pods.values()) {
+            assertThat(pod.log()).contains("{\"timestamp\"").doesNotContain("planted");
+        }
+    }
+
+    private void startAll() throws IOException {
+        storeStatefulSets();
+        tellAddresses(controlPod().getContainers().getFirst());
         for (StatefulSet set : chart.all(StatefulSet.class)) {
             for (int i = 0; i < set.getSpec().getReplicas(); i++) {
-                start(set.getMetadata().getName() + "-" + i, container(set));
+                String name = set.getMetadata().getName() + "-" + i;
+                pods.put(name, process(name, set.getSpec().getTemplate().getSpec()));
             }
         }
+        for (String path : List.of("/live", "/ready", "/metrics")) {
+            await(
+                    "all pods answer " + path,
+                    () ->
+                            pods.values().stream()
+                                    .allMatch(pod ->
+                                            HttpProbe.succeeds(pod.address(), httpPort, path)));
+        }
+    }
 
-        await("control plane serves", this::controlPlaneServes);
-        await("all nodes ready", this::allNodesAreReady);
-        thenItSucceeds("dev.dunlin.deploy.ClusterCheck", "127.0.10.10:" + port, "60");
-        thenItSucceeds(
-                "dev.dunlin.cli.ClusterCtl",
-                "status",
-                "--server",
-                control().address() + ":" + controlPort);
+    private void thenHelmTestAndClusterctlSucceed() throws IOException, InterruptedException {
+        thenItEndsWith(0, "test", chart.all(Pod.class).getFirst().getSpec());
+        thenItEndsWith(0, "clusterctl", clusterctl());
+    }
 
+    private void thenAllEndWell() throws IOException, InterruptedException {
         pods.values().forEach(PodProcess::terminate);
         for (PodProcess pod : pods.values()) {
             // Java exits with 143 after a SIGTERM.
@@ -118,9 +174,8 @@ class ImageTest {
         }
     }
 
-    /// {@return the chart's StatefulSets as Kubernetes has them when all their pods run}
-    private Map<String, String> statefulSets() {
-        Map<String, String> objects = new HashMap<>();
+    /// Gives Kubernetes the chart's StatefulSets as they are when all their pods run.
+    private void storeStatefulSets() {
         for (StatefulSet set : chart.all(StatefulSet.class)) {
             int replicas = set.getSpec().getReplicas();
             StatefulSet running =
@@ -140,45 +195,36 @@ class ImageTest {
                     "/apis/apps/v1/namespaces/shop/statefulsets/" + set.getMetadata().getName(),
                     Serialization.asJson(running));
         }
-        return objects;
     }
 
-    /// Runs another program of the image as `kubectl exec` would.
-    private void thenItSucceeds(String... command) throws IOException, InterruptedException {
-        Container container = container(chart.named(StatefulSet.class, "orders-db-dunlin-control"));
-        container.setArgs(List.of(command));
-        try (PodProcess program = process(command[0], container)) {
-            assertThat(program.awaitEnd(START_SECONDS)).as(program.output()).isZero();
+    private void thenItEndsWith(int exitCode, String name, PodSpec pod)
+            throws IOException, InterruptedException {
+        try (PodProcess program = process(name, pod)) {
+            assertThat(program.awaitEnd(START_SECONDS)).as(program.output()).isEqualTo(exitCode);
         }
     }
 
-    private boolean controlPlaneServes() {
-        ManagedChannel channel =
-                Grpc.newChannelBuilderForAddress(
-                                control().address(),
-                                controlPort,
-                                InsecureChannelCredentials.create())
-                        .build();
-        try {
-            return HealthGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(5, TimeUnit.SECONDS)
-                    .check(HealthCheckRequest.getDefaultInstance())
-                    .getStatus()
-                    .equals(ServingStatus.SERVING);
-        } catch (StatusRuntimeException _) {
-            return false; // not yet; the wait has a deadline
-        } finally {
-            channel.shutdownNow();
-        }
+    /// {@return `clusterctl status` as `kubectl exec` runs it in the control plane's pod}
+    private PodSpec clusterctl() {
+        return new PodSpecBuilder(controlPod())
+                .editFirstContainer()
+                .withArgs(
+                        "dev.dunlin.cli.ClusterCtl",
+                        "status",
+                        "--server",
+                        "127.0.0.1:" + controlPort)
+                .endContainer()
+                .build();
     }
 
-    private boolean allNodesAreReady() {
-        return pods.entrySet().stream()
-                .filter(pod -> pod.getKey().contains("-shard-"))
-                .map(Map.Entry::getValue)
-                .allMatch(pod ->
-                        HttpProbe.succeeds(pod.address(), httpPort, "/live")
-                                && HttpProbe.succeeds(pod.address(), httpPort, "/ready"));
+    /// {@return what redis-cli prints when it asks the first node}
+    private String redisCli(List<String> options, String words) throws IOException {
+        String start = "redis-cli --no-auth-warning -h 127.0.10.10 -p " + port;
+        List<String> command = new ArrayList<>(List.of(start.split(" ", -1)));
+        command.addAll(options);
+        command.addAll(List.of(words.split(" ", -1)));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     }
 
     private void await(String what, Condition condition) throws IOException {
@@ -205,12 +251,11 @@ class ImageTest {
         boolean holds() throws IOException;
     }
 
-    private PodProcess control() {
-        return Objects.requireNonNull(pods.get("orders-db-dunlin-control-0"));
-    }
-
-    private void start(String name, Container container) throws IOException {
-        pods.put(name, process(name, container));
+    private PodSpec controlPod() {
+        return chart.named(StatefulSet.class, "orders-db-dunlin-control")
+                .getSpec()
+                .getTemplate()
+                .getSpec();
     }
 
     /// The control plane's Redis client asks DNS itself and would not find the names of the hosts file, so it gets addresses.
@@ -227,12 +272,15 @@ class ImageTest {
         control.setArgs(args);
     }
 
-    private PodProcess process(String name, Container container) throws IOException {
-        return new PodProcess(name, address(name), container, config, hosts, temp.resolve(name));
-    }
-
-    private static Container container(StatefulSet set) {
-        return set.getSpec().getTemplate().getSpec().getContainers().getFirst();
+    private PodProcess process(String name, PodSpec pod) throws IOException {
+        return new PodProcess(
+                name,
+                address(name),
+                pod.getContainers().getFirst(),
+                new Volumes(chart, secrets).files(pod),
+                kubeconfig,
+                hosts,
+                temp.resolve(name));
     }
 
     /// A loopback address that only this pod has: `...-shard-2-1` has 127.0.12.11.

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /// Runs a container of the chart as a process on this machine, with the image's jars, options and Java modules.
@@ -24,21 +25,30 @@ final class PodProcess implements AutoCloseable {
 
     /// Starts the process.
     ///
-    /// @param config the files of the chart's ConfigMap, and a kubeconfig
+    /// @param files the content of its volumes, by the path in the container
     /// @param hosts in the form of /etc/hosts
     PodProcess(
-            String name, String address, Container container, Path config, Path hosts, Path folder)
+            String name,
+            String address,
+            Container container,
+            Map<String, String> files,
+            Path kubeconfig,
+            Path hosts,
+            Path folder)
             throws IOException {
         this.name = name;
         this.address = address;
         this.output = folder.resolve("output");
         Path data = Files.createDirectories(folder.resolve("data"));
-        Path ownConfig = Files.createDirectories(folder.resolve("config"));
-        Files.writeString(
-                ownConfig.resolve("redis.conf"),
-                Files.readString(config.resolve("redis.conf"))
-                        .replace("dir /data", "dir " + data)
-                        .replace("bind * -::*", "bind " + address));
+        for (var file : files.entrySet()) {
+            Path path = Path.of(folder + file.getKey());
+            Files.createDirectories(path.getParent());
+            Files.writeString(
+                    path,
+                    file.getValue()
+                            .replace("dir /data", "dir " + data)
+                            .replace("bind * -::*", "bind " + address));
+        }
         Path options = folder.resolve("java.options");
         Files.writeString(
                 options,
@@ -58,7 +68,7 @@ final class PodProcess implements AutoCloseable {
             command.add(
                     word.replace("$(POD_NAME)", name)
                             .replace("0.0.0.0:", address + ":")
-                            .replace("/etc/dunlin", ownConfig.toString())
+                            .replace("/etc/", folder + "/etc/")
                             .replaceFirst("^/data$", data.toString()));
         }
         var builder =
@@ -67,7 +77,14 @@ final class PodProcess implements AutoCloseable {
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile());
         // In a pod, the token of its service account takes the place of this file.
-        builder.environment().put("KUBECONFIG", config.resolve("kubeconfig").toString());
+        builder.environment().put("KUBECONFIG", kubeconfig.toString());
+        container.getEnv().stream()
+                .filter(variable -> variable.getValue() != null)
+                .forEach(variable ->
+                        builder.environment()
+                                .put(
+                                        variable.getName(),
+                                        variable.getValue().replace("/etc/", folder + "/etc/")));
         process = builder.start();
     }
 
@@ -90,6 +107,10 @@ final class PodProcess implements AutoCloseable {
     /// Ends the process in the way Kubernetes ends a pod.
     void terminate() {
         process.destroy();
+    }
+
+    String log() throws IOException {
+        return Files.readString(output);
     }
 
     /// {@return the end of what it wrote}

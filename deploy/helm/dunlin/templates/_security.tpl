@@ -1,0 +1,216 @@
+{{/* SPDX-License-Identifier: Apache-2.0 */}}
+
+{{/*
+Passwords, certificates and tokens. Their directives are arguments of a pod and not lines of the ConfigMap, because a pod that still has its
+old volumes reads the new ConfigMap when its container restarts.
+
+Defaults are repeated here: after `helm upgrade --reuse-values` from an older chart these values are missing.
+*/}}
+
+{{/* "yes" when the chart gives the nodes a password. The answer is kept, so that Kubernetes is not asked again for each shard. */}}
+{{- define "dunlin.auth" -}}
+{{- if not (hasKey . "dunlinAuth") -}}
+{{- $auth := .Values.auth | default dict -}}
+{{- $config := .Values.cluster.config | default dict -}}
+{{- $wanted := dig "enabled" "auto" $auth | toString -}}
+{{- $on := false -}}
+{{- if ne $wanted "auto" -}}
+{{- $on = eq $wanted "true" -}}
+{{- else if or $auth.existingSecret $auth.usersSecret -}}
+{{- $on = true -}}
+{{- else if include "dunlin.runningSecurity" . -}}
+{{- $on = contains "password" (include "dunlin.runningSecurity" .) -}}
+{{- else if not (pick $config "requirepass" "user" "aclfile") -}}
+{{- $on = include "dunlin.canAsk" . -}}
+{{- end -}}
+{{- $_ := set . "dunlinAuth" $on -}}
+{{- end -}}
+{{- if .dunlinAuth }}yes{{ end -}}
+{{- end -}}
+
+{{/* What all nodes must agree on to talk to each other: "none", "password", "tls" or "password,tls". */}}
+{{- define "dunlin.security" -}}
+{{- list (and (include "dunlin.auth" .) "password") (and (.Values.tls).enabled "tls") | compact | join "," | default "none" -}}
+{{- end -}}
+
+{{- define "dunlin.authSecret" -}}
+{{- (.Values.auth).existingSecret | default (printf "%s-auth" (include "dunlin.fullname" .)) -}}
+{{- end -}}
+
+{{- define "dunlin.passwordKey" -}}
+{{- (.Values.auth).passwordKey | default "password" -}}
+{{- end -}}
+
+{{- define "dunlin.busSecretKey" -}}
+{{- (.Values.auth).busSecretKey | default "bus-secret" -}}
+{{- end -}}
+
+{{- define "dunlin.tlsSecret" -}}
+{{- .Values.tls.existingSecret | default (printf "%s-tls" (include "dunlin.fullname" .)) -}}
+{{- end -}}
+
+{{- define "dunlin.caSecret" -}}
+{{- .Values.tls.caSecret | default (include "dunlin.tlsSecret" .) -}}
+{{- end -}}
+
+{{- define "dunlin.caKey" -}}
+{{- .Values.tls.caKey | default "ca.crt" -}}
+{{- end -}}
+
+{{/* The lines of cluster.config that hold secrets, or all the others. */}}
+{{- define "dunlin.directives" -}}
+{{- $secrets := list "requirepass" "masterauth" "primaryauth" "user" "rename-command" "tls-key-file-pass" "tls-client-key-file-pass" -}}
+{{- range $directive, $value := .root.Values.cluster.config }}
+{{- if eq (has $directive $secrets) $.secret }}
+{{- range (kindIs "slice" $value | ternary $value (list $value)) }}
+{{ $directive }} {{ if kindIs "bool" . }}{{ ternary "yes" "no" . }}{{ else if kindIs "float64" . }}{{ if eq . (floor .) }}{{ int64 . }}{{ else }}{{ . }}{{ end }}{{ else }}{{ . }}{{ end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{- define "dunlin.secretConf" -}}
+{{- include "dunlin.directives" (dict "root" . "secret" true) -}}
+{{- end -}}
+
+{{/* The files in /etc/secrets of a `component` (node, control-plane or test), as a list of Secret, key and file name. */}}
+{{- define "dunlin.secretFiles" -}}
+{{- $node := eq .component "node" -}}
+{{- $files := list -}}
+{{- with .root -}}
+{{- if include "dunlin.auth" . -}}
+{{- $files = append $files (list (include "dunlin.authSecret" .) (include "dunlin.passwordKey" .) "password") -}}
+{{- if $node -}}
+{{- $files = append $files (list (include "dunlin.authSecret" .) (include "dunlin.busSecretKey" .) "bus-secret") -}}
+{{- end -}}
+{{- end -}}
+{{- if and $node (.Values.auth).usersSecret -}}
+{{- $files = append $files (list .Values.auth.usersSecret (.Values.auth.usersKey | default "users.acl") "users.acl") -}}
+{{- end -}}
+{{- if and $node (include "dunlin.secretConf" .) -}}
+{{- $files = append $files (list (printf "%s-config" (include "dunlin.fullname" .)) "secret.conf" "secret.conf") -}}
+{{- end -}}
+{{- if (.Values.tls).enabled -}}
+{{- $files = append $files (list (include "dunlin.tlsSecret" .) "tls.crt" "tls.crt") -}}
+{{- $files = append $files (list (include "dunlin.tlsSecret" .) "tls.key" "tls.key") -}}
+{{- $files = append $files (list (include "dunlin.caSecret" .) (include "dunlin.caKey" .) "ca.crt") -}}
+{{- end -}}
+{{- if and (eq $.component "control-plane") .Values.controlPlane.tokensSecret -}}
+{{- $files = append $files (list .Values.controlPlane.tokensSecret (.Values.controlPlane.tokensKey | default "tokens") "tokens") -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $files -}}
+{{- end -}}
+
+{{- define "dunlin.secretVolume" -}}
+{{- with include "dunlin.secretFiles" . | fromJsonArray -}}
+- name: secrets
+  projected:
+    defaultMode: 288 # 0440; the files belong to the pod's fsGroup
+    sources:
+      {{- range . }}
+      - secret:
+          name: {{ index . 0 | quote }}
+          items: [{key: {{ index . 1 | quote }}, path: {{ index . 2 }}}]
+      {{- end }}
+{{- end -}}
+{{- end -}}
+
+{{/* The whole folder is mounted, because Kubernetes never renews a file that is mounted with subPath. */}}
+{{- define "dunlin.secretMount" -}}
+{{- if include "dunlin.secretFiles" . | fromJsonArray -}}
+- name: secrets
+  mountPath: /etc/secrets
+  readOnly: true
+{{- end -}}
+{{- end -}}
+
+{{- define "dunlin.nodeSecurityArgs" -}}
+{{- if include "dunlin.secretConf" . }}
+- --include
+- /etc/secrets/secret.conf
+{{- end }}
+{{- if include "dunlin.auth" . }}
+- --protected-mode
+- "yes"
+- --requirepass-file
+- /etc/secrets/password
+- --masterauth-file
+- /etc/secrets/password
+- --cluster-bus-secret-file
+- /etc/secrets/bus-secret
+{{- end }}
+{{- if (.Values.auth).usersSecret }}
+- --aclfile
+- /etc/secrets/users.acl
+- --aclfile-auto-reload
+- "yes"
+{{- end }}
+{{- if (.Values.tls).enabled }}
+- --port
+- "0"
+- --tls-port
+- {{ .Values.port | quote }}
+- --tls-cluster
+- "yes"
+- --tls-replication
+- "yes"
+- --tls-cert-file
+- /etc/secrets/tls.crt
+- --tls-key-file
+- /etc/secrets/tls.key
+- --tls-ca-cert-file
+- /etc/secrets/ca.crt
+- --tls-auth-clients
+- {{ get (dict "none" "no" "optional" "optional" "required" "yes") (.Values.tls.clientCertificates | default "none") | quote }}
+- --tls-auto-reload-interval
+- "2"
+# Clients compare what they are told with the certificate, which cannot list the addresses of Services.
+- --cluster-preferred-endpoint-type
+- hostname
+{{- end }}
+{{- end -}}
+
+{{/* How the control plane and `helm test` log in at the nodes. */}}
+{{- define "dunlin.loginArgs" -}}
+{{- if include "dunlin.auth" . }}
+- --password-file
+- /etc/secrets/password
+{{- end }}
+{{- if (.Values.tls).enabled }}
+- --node-tls-ca
+- /etc/secrets/ca.crt
+- --node-tls-cert
+- /etc/secrets/tls.crt
+- --node-tls-key
+- /etc/secrets/tls.key
+{{- end }}
+{{- end -}}
+
+{{- define "dunlin.controlSecurityArgs" -}}
+{{- include "dunlin.loginArgs" . }}
+{{- if (.Values.tls).enabled }}
+- --tls-cert
+- /etc/secrets/tls.crt
+- --tls-key
+- /etc/secrets/tls.key
+{{- end }}
+{{- if .Values.controlPlane.tokensSecret }}
+- --token-file
+- /etc/secrets/tokens
+{{- end }}
+{{- end -}}
+
+{{/* With these, clusterctl needs no options when `kubectl exec` starts it in the control plane's pod. */}}
+{{- define "dunlin.clusterctlEnv" -}}
+{{- if (.Values.tls).enabled }}
+- name: DUNLIN_TLS_CA
+  value: /etc/secrets/ca.crt
+- name: DUNLIN_TLS_SERVER_NAME
+  value: {{ include "dunlin.controlHost" . }}
+{{- end }}
+{{- if .Values.controlPlane.tokensSecret }}
+- name: DUNLIN_TOKEN_FILE
+  value: /etc/secrets/tokens
+{{- end }}
+{{- end -}}

@@ -1,0 +1,77 @@
+{{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
+{{- $metrics := .Values.metrics | default dict }}
+{{- $labels := include "dunlin.labels" . | fromYaml }}
+{{- $job := printf "%s-metrics" (include "dunlin.fullname" .) }}
+{{- if ($metrics.serviceMonitor).enabled }}
+---
+# The only Service with the HTTP port, so that each pod is scraped once. Its name becomes the label `job`.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $job }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "dunlin.labels" . | nindent 4 }}
+    app.kubernetes.io/component: metrics
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "dunlin.selector" . | nindent 4 }}
+  ports:
+    - name: http
+      port: {{ include "dunlin.httpPort" . }}
+      targetPort: http
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ include "dunlin.fullname" . }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- merge dict ($metrics.serviceMonitor.labels | default dict) $labels | toYaml | nindent 4 }}
+spec:
+  selector:
+    matchLabels:
+      {{- include "dunlin.selector" . | nindent 6 }}
+      app.kubernetes.io/component: metrics
+  endpoints:
+    - port: http
+      path: /metrics
+      {{- with $metrics.serviceMonitor.interval }}
+      interval: {{ . }}
+      {{- end }}
+      # A pod keeps its name when it restarts, but not its address.
+      relabelings:
+        - action: replace
+          sourceLabels: [__meta_kubernetes_pod_name]
+          targetLabel: instance
+{{- end }}
+{{- if ($metrics.rules).enabled }}
+{{- if not ($metrics.serviceMonitor).enabled }}
+{{- fail "metrics.rules watch what the ServiceMonitor collects: set metrics.serviceMonitor.enabled=true." }}
+{{- end }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: {{ include "dunlin.fullname" . }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- merge dict ($metrics.rules.labels | default dict) $labels | toYaml | nindent 4 }}
+spec:
+  {{- .Files.Get "files/alerts.yaml" | replace `job=~".*dunlin.*"` (printf "namespace=%q,job=%q" .Release.Namespace $job) | fromYaml | toYaml | nindent 2 }}
+{{- end }}
+{{- if ($metrics.dashboard).enabled }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "dunlin.fullname" . }}-dashboard
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- merge dict ($metrics.dashboard.labels | default (dict "grafana_dashboard" "1")) $labels | toYaml | nindent 4 }}
+data:
+  dunlin.json: |
+    {{- .Files.Get "files/dashboard.json" | trim | nindent 4 }}
+{{- end }}

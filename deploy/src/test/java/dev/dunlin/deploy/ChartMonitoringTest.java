@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.deploy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What the chart gives to Prometheus and Grafana.
+class ChartMonitoringTest {
+    private static final String JOB = "orders-db-dunlin-metrics";
+
+    private final Chart chart;
+
+    ChartMonitoringTest() throws IOException {
+        chart = Chart.rendered("secure.yaml");
+    }
+
+    @Test
+    void givenAServiceMonitor_whenRendered_thenItFindsOneServiceAndThePoliciesLetPrometheusIn() {
+        var wanted = chart.custom("ServiceMonitor").at("/spec/selector/matchLabels").properties();
+
+        assertThat(chart.all(Service.class))
+                .map(Service::getMetadata)
+                .filteredOn(service ->
+                        wanted.stream()
+                                .allMatch(label ->
+                                        label.getValue()
+                                                .asText()
+                                                .equals(service.getLabels().get(label.getKey()))))
+                .map(service -> service.getName())
+                .containsExactly(JOB);
+        assertThat(chart.all(NetworkPolicy.class))
+                .map(policy -> policy.getSpec().getIngress().getLast())
+                .hasSize(2)
+                .allSatisfy(rule -> {
+                    assertThat(rule.getPorts())
+                            .map(port -> port.getPort().getStrVal())
+                            .containsExactly("http");
+                    assertThat(
+                                    rule.getFrom()
+                                            .getFirst()
+                                            .getPodSelector()
+                                            .getMatchExpressions()
+                                            .getFirst()
+                                            .getValues())
+                            .contains("prometheus");
+                });
+    }
+
+    @Test
+    void givenRules_whenRendered_thenTheyAreAboutThisReleaseAndPromtoolTakesThem(@TempDir Path temp)
+            throws IOException, InterruptedException {
+        JsonNode rules = chart.custom("PrometheusRule").path("spec");
+        Path file = Files.writeString(temp.resolve("rules.yaml"), rules.toString());
+
+        Process promtool =
+                new ProcessBuilder("promtool", "check", "rules", file.toString())
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(promtool.getInputStream().readAllBytes(), UTF_8);
+
+        assertThat(promtool.waitFor()).as(output).isZero();
+        assertThat(rules.findValuesAsText("expr"))
+                .isNotEmpty()
+                .allSatisfy(rule ->
+                        assertThat(rule)
+                                .contains("namespace=\"shop\",job=\"" + JOB + "\"")
+                                .doesNotContain("job=~"));
+    }
+
+    @Test
+    void givenADashboard_whenRendered_thenGrafanasSidecarFindsTheFile() throws IOException {
+        ConfigMap dashboard = chart.named(ConfigMap.class, "orders-db-dunlin-dashboard");
+
+        assertThat(dashboard.getMetadata().getLabels()).containsEntry("grafana_dashboard", "1");
+        assertThat(dashboard.getData())
+                .containsValue(Files.readString(Chart.FOLDER.resolve("files/dashboard.json")));
+    }
+}

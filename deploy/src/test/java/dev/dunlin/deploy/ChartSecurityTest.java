@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.marcnuri.helm.DryRun;
+import io.fabric8.kubernetes.api.model.Secret;
+import java.io.IOException;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Which clusters get a password, and where secrets end up.
+class ChartSecurityTest {
+    private static final String PASSWORD = "/etc/secrets/password";
+    private static final String CONFIG_MAP = "/api/v1/namespaces/shop/configmaps/orders-db-dunlin";
+    private static final Map<String, String> OLDER_RELEASE =
+            Map.of(
+                    CONFIG_MAP,
+                    """
+                    {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"orders-db-dunlin"}}
+                    """);
+
+    private final HelmTemplate helm = Chart.helm("default.yaml");
+
+    @Test
+    void givenNoValues_whenInstalled_thenEachClusterGetsAPasswordAndABusSecretOfItsOwn()
+            throws IOException {
+        Map<String, String> files = nodeFiles(helm.call());
+
+        assertThat(files).containsKey("/etc/secrets/bus-secret");
+        assertThat(files.get(PASSWORD))
+                .hasSize(40)
+                .isNotEqualTo(files.get("/etc/secrets/bus-secret"))
+                .isNotEqualTo(nodeFiles(helm.call()).get(PASSWORD));
+    }
+
+    @Test
+    void givenAPasswordFromTheChart_whenUpgraded_thenNothingChanges() throws IOException {
+        String installed = helm.call();
+
+        assertThat(helm.given(Chart.strict(installed).stored()).call()).isEqualTo(installed);
+        assertThat(helm.notes())
+                .contains("get secret orders-db-dunlin-auth")
+                .doesNotContain("ACTION", "WARNING");
+    }
+
+    @Test
+    void givenAReleaseWithoutAPassword_whenUpgradedTwice_thenItsClientsStillGetInAndNotesWarn()
+            throws IOException {
+        String once = helm.given(OLDER_RELEASE).call();
+        String twice = helm.given(Chart.strict(once).stored()).call();
+
+        assertThat(twice)
+                .isEqualTo(once)
+                .contains("protected-mode no")
+                .doesNotContain("/etc/secrets", "--protected-mode");
+        assertThat(helm.notes()).contains("there is no password").doesNotContain("ACTION");
+    }
+
+    @Test
+    void givenARunningCluster_whenItGetsAPassword_thenOldPodsCanStillStartAndNotesSayWhatToDo()
+            throws IOException {
+        Map<String, String> before = nodeFiles(helm.given(OLDER_RELEASE).call());
+
+        assertThat(nodeFiles(helm.set("auth.enabled", true).call()))
+                .containsAllEntriesOf(before)
+                .containsKey(PASSWORD);
+        assertThat(helm.notes()).contains("ACTION NEEDED", "delete pod");
+    }
+
+    @Test
+    void givenNoKubernetesToAsk_whenRendered_thenNothingIsRandom() throws IOException {
+        assertThat(helm.notes(DryRun.CLIENT)).contains("there is no password");
+        assertThatThrownBy(() -> helm.set("auth.enabled", true).notes(DryRun.CLIENT))
+                .hasMessageContaining("set auth.existingSecret");
+
+        helm.set("auth.existingSecret", "login");
+
+        assertThat(helm.notes(DryRun.CLIENT))
+                .contains("get secret login")
+                .doesNotContain("WARNING");
+        assertThat(Chart.strict(helm.call()).all(Secret.class)).isEmpty();
+    }
+
+    @Test
+    void givenPasswordsAmongTheDirectives_whenRendered_thenOnlyASecretHasThem() throws IOException {
+        String manifests =
+                helm.set("cluster.config.requirepass", "planted")
+                        .set("cluster.config.masterauth", "planted")
+                        .call();
+
+        assertThat(manifests).doesNotContain("planted");
+        assertThat(nodeFiles(manifests))
+                .doesNotContainKey(PASSWORD)
+                .containsEntry(
+                        "/etc/secrets/secret.conf", "\nmasterauth planted\nrequirepass planted");
+    }
+
+    @Test
+    void givenAnIssuer_whenRendered_thenPodsMountWhatCertManagerWillWrite() throws IOException {
+        Chart chart =
+                Chart.strict(
+                        helm.set("tls.enabled", true)
+                                .set("tls.certManager.issuerRef.name", "ours")
+                                .call());
+        JsonNode spec = chart.custom("Certificate").path("spec");
+        String secret = spec.path("secretName").asText();
+        var written =
+                new Volumes(
+                        chart,
+                        Map.of(
+                                secret + "/tls.crt",
+                                "a",
+                                secret + "/tls.key",
+                                "b",
+                                secret + "/ca.crt",
+                                "c"));
+
+        assertThat(written.files(chart.shards().getFirst().getSpec().getTemplate().getSpec()))
+                .containsValues("a", "b", "c");
+        assertThat(spec.path("dnsNames"))
+                .map(JsonNode::asText)
+                .contains("*.shop.svc.cluster.local");
+        assertThat(spec.path("usages"))
+                .map(JsonNode::asText)
+                .contains("server auth", "client auth");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "auth.enabled, false, lets everybody in",
+        "cluster.config.requirepass, x, conflicts with the Secret login",
+        "cluster.config.user, x, must hold all users",
+        "cluster.config.tls-auth-clients, no, follows from the values under tls",
+        "tls.enabled, false, set tls.enabled=true",
+        "tls.existingSecret, null, one source of certificates",
+        "tls.certManager.issuerRef.name, ours, one source of certificates",
+        "tls.clientCertificates, yes, schema",
+        "auth.password, x, schema",
+        "metrics.serviceMonitor.enabled, false, set metrics.serviceMonitor.enabled=true"
+    })
+    void givenAValueThatWouldBeIgnored_whenRendered_thenItIsRefused(
+            String name, String value, String message) {
+        assertThatThrownBy(() -> Chart.helm("secure.yaml").set(name, value).call())
+                .hasMessageContaining(message);
+    }
+
+    private static Map<String, String> nodeFiles(String manifests) throws IOException {
+        Chart chart = Chart.strict(manifests);
+        return new Volumes(chart, Map.of())
+                .files(chart.shards().getFirst().getSpec().getTemplate().getSpec());
+    }
+}
