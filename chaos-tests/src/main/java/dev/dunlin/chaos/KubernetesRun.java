@@ -70,9 +70,16 @@ final class KubernetesRun implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             description =
-                    "Only these after the installation: pod, restart, scale, replicas, settings, image, drain, control-plane, kill,"
+                    "Only these after the installation: renew, pod, restart, scale, replicas, settings, image, drain, control-plane, kill,"
                             + " machine, shard, all.")
     private List<String> steps = new ArrayList<>();
+
+    @Option(
+            names = "--secure",
+            description =
+                    "Install with TLS, users, a password and tokens from a Secret, which the step 'renew' replaces. Needs"
+                            + " --client-prefix, openssl and redis-cli.")
+    private boolean secure;
 
     @Option(
             names = "--client-prefix",
@@ -223,6 +230,9 @@ final class KubernetesRun implements Callable<Integer> {
         if (!List.of("table", "json").contains(output)) {
             throw usage("-o is table or json");
         }
+        if (secure && clientPrefix.isBlank()) {
+            throw usage("--secure needs --client-prefix");
+        }
         if (archive.isEmpty() != load.isEmpty()) {
             throw usage("--archive and --load belong together");
         }
@@ -297,6 +307,7 @@ final class KubernetesRun implements Callable<Integer> {
                 image,
                 newImage,
                 List.copyOf(helmOptions),
+                secure,
                 clientPrefix.isBlank() ? List.of() : List.of(clientPrefix.strip().split("\\s+")),
                 clientImage,
                 clientTimeoutSeconds,

@@ -29,21 +29,22 @@ interface ClientPlace {
     }
 
     /// {@return the command that starts a Java client}
-    static List<String> javaWords(String java, String classPath, Class<?> main) {
+    static List<String> javaWords(String java, String classPath, String login, Class<?> main) {
         return List.of(
                 java,
                 "-XX:+UseSerialGC",
                 "-Xmx256m",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
+                "-Dlogin=" + login,
                 "-cp",
                 classPath,
                 main.getName());
     }
 
     /// {@return the command that starts the Python client with the redis-py of `library`}
-    static List<String> pythonWords(String library, String script) {
-        return List.of("env", "PYTHONPATH=" + library, "python3", script);
+    static List<String> pythonWords(String library, String login, String script) {
+        return List.of("env", "PYTHONPATH=" + library, "LOGIN=" + login, "python3", script);
     }
 
     /// This computer. If the cluster cannot be reached from here, a prefix command runs the clients inside the cluster's network.
@@ -51,7 +52,8 @@ interface ClientPlace {
     /// @param prefix  that command with its arguments; empty when the cluster can be reached from here
     /// @param script  the Python client
     /// @param library folder for redis-py
-    record Here(List<String> prefix, Path script, Path library) implements ClientPlace {
+    /// @param login   folder of the [LoginFiles]
+    record Here(List<String> prefix, Path script, Path library, Path login) implements ClientPlace {
         @Override
         public void open() {
             if (!library.toFile().isDirectory()) {
@@ -65,12 +67,13 @@ interface ClientPlace {
                     javaWords(
                             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                             System.getProperty("java.class.path"),
+                            login.toString(),
                             main));
         }
 
         @Override
         public List<String> python() {
-            return prefixed(pythonWords(library.toString(), script.toString()));
+            return prefixed(pythonWords(library.toString(), login.toString(), script.toString()));
         }
 
         private List<String> prefixed(List<String> command) {

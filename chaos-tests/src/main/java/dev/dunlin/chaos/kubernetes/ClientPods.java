@@ -7,6 +7,7 @@ import dev.dunlin.chaos.HarnessException;
 import dev.dunlin.chaos.lettuce.Idle;
 import dev.dunlin.chaos.lettuce.LettuceFiller;
 import dev.dunlin.chaos.lettuce.LettuceWriter;
+import dev.dunlin.chaos.lettuce.Login;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -26,6 +27,7 @@ final class ClientPods implements ClientPlace {
     private static final String JAVA_POD = "trial-java";
     private static final String PYTHON_POD = "trial-python";
     private static final String LIBRARY = "/tmp/redis-py";
+    private static final String LOGIN = "/login";
     private static final JsonMapper MAPPER = new JsonMapper();
 
     private final Namespace namespace;
@@ -86,6 +88,17 @@ final class ClientPods implements ClientPlace {
                 .put("name", "files")
                 .putObject("configMap")
                 .put("name", FILES);
+        container
+                .withArray("volumeMounts")
+                .addObject()
+                .put("name", "login")
+                .put("mountPath", LOGIN);
+        spec.withArray("volumes")
+                .addObject()
+                .put("name", "login")
+                .putObject("secret")
+                .put("secretName", Trial.CHARTS_SECRET)
+                .put("optional", true);
         Path manifest = folder.resolve(name + ".json");
         try {
             Files.writeString(manifest, MAPPER.writeValueAsString(pod));
@@ -99,7 +112,8 @@ final class ClientPods implements ClientPlace {
     private static void writeJar(Path jar) {
         try (OutputStream file = Files.newOutputStream(jar);
                 var out = new JarOutputStream(file)) {
-            for (Class<?> type : List.of(Idle.class, LettuceWriter.class, LettuceFiller.class)) {
+            for (Class<?> type :
+                    List.of(Idle.class, Login.class, LettuceWriter.class, LettuceFiller.class)) {
                 writeClass(type, out);
                 for (Class<?> inner : type.getDeclaredClasses()) {
                     writeClass(inner, out);
@@ -128,7 +142,7 @@ final class ClientPods implements ClientPlace {
 
     private static List<String> javaWords(Class<?> main) {
         return ClientPlace.javaWords(
-                "/opt/java/bin/java", "/client/client.jar:/opt/dunlin/lib/*", main);
+                "/opt/java/bin/java", "/client/client.jar:/opt/dunlin/lib/*", LOGIN, main);
     }
 
     @Override
@@ -141,7 +155,7 @@ final class ClientPods implements ClientPlace {
     @Override
     public List<String> python() {
         List<String> words = exec(PYTHON_POD);
-        words.addAll(ClientPlace.pythonWords(LIBRARY, "/client/redis-py.py"));
+        words.addAll(ClientPlace.pythonWords(LIBRARY, LOGIN, "/client/redis-py.py"));
         return words;
     }
 }

@@ -82,9 +82,9 @@ final class Clients implements AutoCloseable {
     }
 
     /// {@return where clients run on this computer}
-    static ClientPlace here(List<String> prefix, Path folder) {
+    static ClientPlace here(List<String> prefix, Path folder, Path login) {
         Path library = Path.of("target", "clients", ClientPlace.REDIS_PY).toAbsolutePath();
-        return new ClientPlace.Here(prefix, script(folder), library);
+        return new ClientPlace.Here(prefix, script(folder), library, login);
     }
 
     /// Copies the Python client to `folder`, where it can be run or sent to a pod.

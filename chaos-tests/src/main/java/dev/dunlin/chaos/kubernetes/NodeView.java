@@ -27,20 +27,28 @@ final class NodeView implements AutoCloseable {
     private final Namespace namespace;
     private final int port;
     private final Path log;
+    private final LoginFiles login;
+    private final @Nullable RedisCli tls;
     private int next;
     private @Nullable Process tunnel;
     private @Nullable RawRespClient client;
 
-    NodeView(Namespace namespace, int port, Path log) {
+    /// @param tls asks instead, if the nodes need TLS
+    NodeView(Namespace namespace, int port, Path log, LoginFiles login, @Nullable RedisCli tls) {
         this.namespace = namespace;
         this.port = port;
         this.log = log;
+        this.login = login;
+        this.tls = tls;
     }
 
     /// {@return a node's reply; empty when the node that was asked does not answer}
     Optional<String> ask(Release release, String... command) {
         List<Release.Pod> ready =
                 release.nodes().stream().filter(pod -> pod.ready() && !pod.leaving()).toList();
+        if (tls != null && !ready.isEmpty()) {
+            return tls.ask(ready.get(next++ % ready.size()).name(), command);
+        }
         if (client == null && !ready.isEmpty()) {
             open(ready.get(next++ % ready.size()).name());
         }
@@ -70,13 +78,16 @@ final class NodeView implements AutoCloseable {
             while (started.isAlive() && System.nanoTime() < deadlineNs) {
                 Matcher matcher = OPEN.matcher(Files.readString(log));
                 if (matcher.find()) {
-                    client =
+                    var opened =
                             new RawRespClient(
                                     new InetSocketAddress(
                                             InetAddress.getLoopbackAddress(),
                                             Integer.parseInt(matcher.group(1))),
                                     null,
                                     REPLY);
+                    // If this fails, so does the question that follows.
+                    login.password().ifPresent(password -> opened.invoke("AUTH", password));
+                    client = opened;
                     return;
                 }
                 Clients.pause(Duration.ofMillis(50));

@@ -16,6 +16,12 @@ final class Steps {
     static final List<Step> ALL =
             List.of(
                     Step.possible(INSTALL, "install until the first write", true, Steps::install),
+                    new Step(
+                            "renew",
+                            "renew all secrets",
+                            false,
+                            trial -> trial.settings().secure() ? "" : "needs --secure",
+                            trial -> new Renewal(trial).run()),
                     Step.possible("pod", "delete a primary's pod", true, Steps::deletePrimary),
                     Step.possible("restart", "restart all StatefulSets", true, Steps::restart),
                     Step.possible("scale", "more shards and back", true, Steps::scale),

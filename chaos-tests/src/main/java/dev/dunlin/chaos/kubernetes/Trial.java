@@ -5,6 +5,7 @@ import dev.dunlin.chaos.HarnessException;
 import dev.dunlin.chaos.cluster.NodeLine;
 import dev.dunlin.chaos.lettuce.LettuceFiller;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,11 +14,13 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
@@ -29,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 /// Thread: one owner. Closing it undoes everything that it did, in reverse order.
 final class Trial implements AutoCloseable {
     private static final String RELEASE = "cache";
+
+    /// Where the chart puts the password that it makes.
+    static final String CHARTS_SECRET = RELEASE + "-dunlin-auth";
+
     private static final int PORT = 6379;
     private static final Duration POLL = Duration.ofSeconds(1);
 
@@ -41,6 +48,8 @@ final class Trial implements AutoCloseable {
     private final ClientPlace place;
     private final Clients clients;
     private final NodeView view;
+    private final LoginFiles login;
+    private final RedisCli cli;
     private final String host;
     private final SplittableRandom random;
     private final Map<String, String> values = new LinkedHashMap<>();
@@ -48,6 +57,7 @@ final class Trial implements AutoCloseable {
     private ClusterWish wish = new ClusterWish(3, 1);
     private String lastMissing = "";
     private @Nullable Long nodeTimeoutMs;
+    private @Nullable Secrets secrets;
 
     /// Creates the namespace and prepares the clients.
     ///
@@ -60,7 +70,9 @@ final class Trial implements AutoCloseable {
             setImage(settings.image());
         }
         host = "%s-dunlin.%s.svc.cluster.local".formatted(RELEASE, settings.namespace());
-        ClientPlace here = Clients.here(settings.clientPrefix(), settings.folder());
+        login = LoginFiles.create(settings.folder());
+        cli = new RedisCli(settings.clientPrefix(), settings.namespace(), login);
+        ClientPlace here = Clients.here(settings.clientPrefix(), settings.folder(), login.folder());
         boolean inPods = settings.clientPrefix().isEmpty();
         if (!inPods) {
             here.open();
@@ -82,7 +94,13 @@ final class Trial implements AutoCloseable {
                         settings.clientTimeoutSeconds(),
                         settings.folder(),
                         this::tellGap);
-        view = new NodeView(namespace, PORT, settings.folder().resolve("port-forward.log"));
+        view =
+                new NodeView(
+                        namespace,
+                        PORT,
+                        settings.folder().resolve("port-forward.log"),
+                        login,
+                        settings.secure() ? cli : null);
     }
 
     TrialSettings settings() {
@@ -95,6 +113,14 @@ final class Trial implements AutoCloseable {
 
     Clients clients() {
         return clients;
+    }
+
+    RedisCli cli() {
+        return cli;
+    }
+
+    Secrets secrets() {
+        return Objects.requireNonNull(secrets, "only a secure installation has them");
     }
 
     SplittableRandom random() {
@@ -138,8 +164,33 @@ final class Trial implements AutoCloseable {
     }
 
     void install() {
+        // The pods of clients would not be admitted.
+        if (!(place instanceof ClientPods)) {
+            namespace.kubectl(
+                    "label",
+                    "namespace",
+                    namespace.name(),
+                    "pod-security.kubernetes.io/enforce=restricted");
+        }
+        if (settings.secure()) {
+            secrets = Secrets.create(namespace, login);
+            values.putAll(Secrets.VALUES);
+        }
         tell("helm install");
         namespace.helm("install", settings.chart().toString(), options());
+        String made =
+                namespace.kubectl(
+                        "get",
+                        "secret",
+                        CHARTS_SECRET,
+                        "--ignore-not-found",
+                        "-o",
+                        "jsonpath={.data.password}");
+        if (!made.isEmpty()) {
+            login.write(
+                    "password",
+                    new String(Base64.getDecoder().decode(made), StandardCharsets.UTF_8));
+        }
         if (place instanceof ClientPods) {
             place.open();
         }
@@ -355,6 +406,7 @@ final class Trial implements AutoCloseable {
         } finally {
             tell("removing namespace " + namespace.name());
             namespace.close();
+            login.close();
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }

@@ -12,6 +12,7 @@ import java.util.List;
 /// @param image         image to begin with, as NAME:TAG; empty for the chart's own
 /// @param newImage      image to upgrade to; empty when there is none
 /// @param helmOptions   further options for helm, such as `--set=...`
+/// @param secure        whether the cluster gets TLS, users, a password and tokens from a Secret
 /// @param clientPrefix  command that runs a program inside the cluster's network; empty when clients run in pods
 /// @param clientImage   image with Python for the pod of a client; empty when there are no such pods
 /// @param clientTimeoutSeconds how long clients wait for a reply; 0 for the default of their libraries
@@ -33,6 +34,7 @@ public record TrialSettings(
         String image,
         String newImage,
         List<String> helmOptions,
+        boolean secure,
         List<String> clientPrefix,
         String clientImage,
         int clientTimeoutSeconds,

@@ -2,7 +2,6 @@
 package dev.dunlin.chaos.lettuce;
 
 import io.lettuce.core.RedisFuture;
-import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.async.RedisAdvancedClusterAsyncCommands;
 import java.util.ArrayDeque;
@@ -26,7 +25,8 @@ public final class LettuceFiller {
         boolean fills = args[2].equals("fill");
         int count = Integer.parseInt(args[3]);
         RedisClusterClient client =
-                RedisClusterClient.create(RedisURI.create(args[0], Integer.parseInt(args[1])));
+                RedisClusterClient.create(Login.seed(args[0], Integer.parseInt(args[1])));
+        client.setOptions(Login.options().build());
         RedisAdvancedClusterAsyncCommands<String, String> commands = client.connect().async();
         Deque<Asked> asked = new ArrayDeque<>();
         long wrong = 0;

@@ -46,7 +46,7 @@ public final class LettuceWriter {
     /// Writes until it is told to read.
     public static void main(String[] args) {
         Thread.ofPlatform().daemon().name("orders").start(LettuceWriter::awaitOrders);
-        var seed = RedisURI.create(args[0], Integer.parseInt(args[1]));
+        var seed = Login.seed(args[0], Integer.parseInt(args[1]));
         var out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
         String prefix = args[2] + ":";
         int keys = Integer.parseInt(args[3]);
@@ -79,9 +79,7 @@ public final class LettuceWriter {
         StatefulRedisClusterConnection<String, String> open = connection;
         if (open == null) {
             RedisClusterClient client = RedisClusterClient.create(seed);
-            if (!timeout.isZero()) {
-                client.setOptions(impatient(timeout));
-            }
+            client.setOptions(timeout.isZero() ? Login.options().build() : impatient(timeout));
             try {
                 open = client.connect();
             } catch (RuntimeException e) {
@@ -96,7 +94,7 @@ public final class LettuceWriter {
     /// Options for machines that vanish without closing their connections. By default Lettuce waits
     /// a minute for a reply, and looks up the cluster's nodes again only when a node redirects it.
     private static ClusterClientOptions impatient(Duration timeout) {
-        return ClusterClientOptions.builder()
+        return Login.options()
                 .timeoutOptions(TimeoutOptions.enabled(timeout))
                 .topologyRefreshOptions(
                         ClusterTopologyRefreshOptions.builder()

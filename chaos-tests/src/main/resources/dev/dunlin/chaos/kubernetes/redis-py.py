@@ -4,13 +4,30 @@ import os
 import sys
 import threading
 import time
+from pathlib import Path
 
 from redis.cluster import RedisCluster
+from redis.credentials import CredentialProvider
 
 host, port, prefix, keys, timeout, number = sys.argv[1], int(sys.argv[2]), sys.argv[3], *map(int, sys.argv[4:7])
 options = {"socket_timeout": timeout, "socket_connect_timeout": timeout} if timeout else {}
 reading = threading.Event()
 cluster = None
+login = Path(os.environ["LOGIN"])
+
+
+class PasswordFile(CredentialProvider):
+    """Logs in as the user app, if there is one. The file is read for each new connection, because it may have been renewed."""
+
+    def get_credentials(self):
+        user, file = ("app", "app-password") if (login / "app-password").exists() else ("default", "password")
+        return user, (login / file).read_text().splitlines()[0]
+
+
+if (login / "password").exists():
+    options.update(credential_provider=PasswordFile())
+if (login / "ca.crt").exists():
+    options.update(ssl=True, ssl_ca_certs=str(login / "ca.crt"))
 
 
 def await_orders():

@@ -17,7 +17,7 @@ public final class LocalClients {
 
     /// Lets the clients write all their keys, causes the fault, and lets them write and read all keys once more.
     public static List<ClientCost> write(InetSocketAddress node, Path folder, Runnable fault) {
-        ClientPlace here = Clients.here(List.of(), folder);
+        ClientPlace here = Clients.here(List.of(), folder, folder);
         here.open();
         try (Clients clients =
                 Clients.at(here, node.getHostString(), node.getPort(), 0, folder, (_, _) -> {})) {
