@@ -104,10 +104,7 @@ public final class NetworkDirectives {
 
     /// {@return the file that a directive names, or null} As in Redis, a relative path starts at `dir`.
     public static @Nullable Path path(Settings settings, Setting<String> directive) {
-        String name = settings.get(directive);
-        return name.isEmpty()
-                ? null
-                : Path.of(settings.get(Directives.DIR)).toAbsolutePath().normalize().resolve(name);
+        return settings.get(directive).isEmpty() ? null : settings.path(directive);
     }
 
     /// {@return the directives about TLS}

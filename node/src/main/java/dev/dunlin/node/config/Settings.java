@@ -98,7 +98,7 @@ public final class Settings {
 
     /// {@return the file that a directive names} As in Redis, a relative name begins at `dir`.
     public Path path(Setting<String> name) {
-        return Path.of(get(Directives.DIR)).resolve(get(name));
+        return Path.of(get(Directives.DIR)).toAbsolutePath().normalize().resolve(get(name));
     }
 
     /// {@return the `user` lines: each a name and its rules, with one character for each byte}

@@ -47,7 +47,7 @@ final class SecretFiles {
     ///
     /// @throws IOException when the users or a password cannot be read; the node must not start without them
     void start(UserSources users) throws IOException {
-        List<Watched> files = new ArrayList<>();
+        List<SecretFile> files = new ArrayList<>();
         open(AccessDirectives.REQUIRE_PASS_FILE, text -> users.filePasswords(passwords(text)))
                 .ifPresent(files::add);
         open(AccessDirectives.MASTER_AUTH_FILE, text -> masterAuth(passwords(text).getFirst()))
@@ -58,10 +58,10 @@ final class SecretFiles {
         if (!users.hasFile()) {
             users.load();
         }
-        files.forEach(Watched::readLater);
+        files.forEach(SecretFile::readLater);
     }
 
-    private Optional<Watched> open(Setting<String> directive, Use use) throws IOException {
+    private Optional<SecretFile> open(Setting<String> directive, Use use) throws IOException {
         if (settings.get(directive).isEmpty()) {
             return Optional.empty();
         }
@@ -69,7 +69,7 @@ final class SecretFiles {
             Path path = settings.path(directive);
             String text = TextFiles.read(path);
             use.take(text);
-            return Optional.of(new Watched(path, use, text));
+            return Optional.of(new SecretFile(path, use, text));
         } catch (IOException e) {
             throw new IOException(directive.name() + ": " + e.getMessage(), e);
         }
@@ -97,7 +97,7 @@ final class SecretFiles {
         }
     }
 
-    private final class Watched {
+    private final class SecretFile {
         private final Path path;
         private final Use use;
 
@@ -107,7 +107,7 @@ final class SecretFiles {
 
         private String problem = "";
 
-        Watched(Path path, Use use, String text) {
+        SecretFile(Path path, Use use, String text) {
             this.path = path;
             this.use = use;
             this.read = text;
