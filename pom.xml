@@ -47,6 +47,7 @@
     <netty.version>4.2.18.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
+    <prometheus.version>1.4.3</prometheus.version>
     <protobuf.version>4.33.1</protobuf.version>
     <slf4j.version>2.0.17</slf4j.version>
 

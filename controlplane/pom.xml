@@ -12,7 +12,6 @@
   <description>The gRPC service that plans and runs changes to the cluster.</description>
 
   <properties>
-    <prometheus.version>1.4.3</prometheus.version>
     <protobuf.sources>${project.build.directory}/generated-sources/protobuf</protobuf.sources>
   </properties>
 
