@@ -32,8 +32,8 @@ class CommandLineTest {
         assertThatThrownBy(() -> save("--requirepass", "two", "hidden"))
                 .hasMessageContaining("requirepass (redacted)")
                 .hasMessageNotContaining("hidden");
-        assertThatThrownBy(() -> save("--user", "default", "on", ">hidden", "~*"))
-                .hasMessageContaining("default")
+        assertThatThrownBy(() -> save("--user default on '>hidden"))
+                .hasMessageContaining("user (redacted)")
                 .hasMessageNotContaining("hidden");
     }
 

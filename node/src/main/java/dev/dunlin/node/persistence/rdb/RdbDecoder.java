@@ -95,6 +95,10 @@ final class RdbDecoder {
 
     /// {@return the value of a key that is a string}
     RdbValue readStringValue() throws IOException {
+        if (input.remainingMax() == RdbSource.UNKNOWN) {
+            // Memory for the whole string is taken at its first piece, so its length must be true.
+            return new RdbValue.StringBytes(readString());
+        }
         int lead = input.readByte();
         if (lead == LENGTH_32) {
             int bytes = checkedBytes(readNumber(lead));
