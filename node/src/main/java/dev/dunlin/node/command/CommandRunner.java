@@ -306,6 +306,8 @@ public final class CommandRunner {
             if (!e.isCounted()) {
                 ctx.services().stats().countError(e.error());
             }
+            // An error is short, and nothing here could make it wait for room.
+            reply.mayWait(false);
             reply.rewind(mark);
             reply.error(e.error());
         } catch (ReplyWriter.NoRoom e) {

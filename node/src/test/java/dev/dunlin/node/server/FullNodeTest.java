@@ -408,4 +408,19 @@ class FullNodeTest {
                     .endsWith("raise DUNLIN_HEAP");
         }
     }
+
+    @Test
+    void givenAReplyThatTakesNearlyAllRoom_whenTheNextCommandFails_thenTheClientGetsBoth()
+            throws Exception {
+        int bytes = (12 << 20) - 8000;
+        try (var node = start();
+                var c = new RawConnection(node.port())) {
+            c.call("SETRANGE", "large", Integer.toString(bytes - 1), "x");
+
+            c.send("GET large\r\nLLEN large\r\n");
+
+            assertThat(c.reply().length()).isEqualTo(1 + bytes);
+            assertThat(c.reply()).startsWith("-WRONGTYPE");
+        }
+    }
 }
