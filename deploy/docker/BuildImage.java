@@ -134,7 +134,8 @@ void layOutContext(Path docker, Path image, Path context) throws IOException, In
     delete(context);
     Files.createDirectories(context.resolve("data"));
     copyTree(image.resolve("lib"), context.resolve("lib"));
-    Files.copy(docker.resolve("java.options"), context.resolve("java.options"));
+    Files.writeString(context.resolve("java.options"),
+            Files.readString(docker.resolve("../../bin/lib/node.options")) + Files.readString(docker.resolve("java.options")));
     copyTree(java(docker, image), context.resolve("jre"));
 }
 

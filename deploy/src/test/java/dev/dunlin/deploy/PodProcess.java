@@ -52,8 +52,9 @@ final class PodProcess implements AutoCloseable {
         Path options = folder.resolve("java.options");
         Files.writeString(
                 options,
-                Files.readString(Path.of("docker/java.options"))
-                        .replace("/opt/dunlin", IMAGE.toString()));
+                Files.readString(Path.of("../bin/lib/node.options"))
+                        + Files.readString(Path.of("docker/java.options"))
+                                .replace("/opt/dunlin", IMAGE.toString()));
 
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
