@@ -102,6 +102,7 @@ public final class BusSettings {
                 0,
                 settings.get(Directives.CLUSTER_BLACKLIST_TTL),
                 settings.get(Directives.CLUSTER_MANUAL_FAILOVER_TIMEOUT),
-                defaults.writableDelayMs());
+                // dunlin-test starts all nodes of a cluster together, so no news can come.
+                Long.getLong("dunlin.writableDelayMs", defaults.writableDelayMs()));
     }
 }

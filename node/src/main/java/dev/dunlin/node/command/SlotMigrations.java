@@ -64,6 +64,11 @@ public interface SlotMigrations {
     /// Deletes what a move has left of a slot, because an operator opens it for keys that MIGRATE sends.
     void opened(int slot);
 
+    /// Makes moves away from this node stand still when they have reached a state, so that a test can cause a fault there.
+    ///
+    /// @param state as CLUSTER GETSLOTMIGRATIONS names it; any other word lets them go on
+    void haltAt(String state);
+
     /// At least one database was emptied.
     void emptied();
 }

@@ -123,6 +123,11 @@ public final class SlotMoves implements SlotMigrations {
         receivers.fail("Data was flushed");
     }
 
+    @Override
+    public void haltAt(String state) {
+        senders.haltAt(state);
+    }
+
     /// The keys of these slots now belong to another node.
     public void lost(SlotSet slots) {
         lost = lost.union(slots);

@@ -51,6 +51,11 @@ final class SlotSender implements TargetLink.Listener {
     /// The database that the connection has selected.
     private int selected;
 
+    /// The state in which a test wants the move to stand still, and what it would do next.
+    private String haltAt = "";
+
+    private @Nullable Runnable halted;
+
     /// @param clockMs a clock that never goes back
     /// @param onProgress called when the state has changed
     /// @param credentials the arguments of AUTH; empty when none are needed
@@ -190,7 +195,32 @@ final class SlotSender implements TargetLink.Listener {
     /// Does what the rules say next.
     private void proceed() {
         progress();
-        switch (rules.next(changed.size(), clockMs.getAsLong())) {
+        SlotExport.State state = rules.state();
+        SlotExport.Step step = rules.next(changed.size(), clockMs.getAsLong());
+        progress();
+        // The first keys are sent in any case, so that the move stops in the middle.
+        boolean begins = step == SlotExport.Step.COPY && !walk.hasBegun();
+        if (!begins && (haltAt.equals(state.word()) || haltAt.equals(rules.state().word()))) {
+            halted = () -> carryOut(step);
+        } else {
+            carryOut(step);
+        }
+    }
+
+    void haltAt(String state) {
+        haltAt = state;
+        Runnable next = halted;
+        halted = null;
+        if (next != null) {
+            loop.timer(0, next);
+        }
+    }
+
+    private void carryOut(SlotExport.Step step) {
+        if (rules.state().isLast()) {
+            return;
+        }
+        switch (step) {
             case WAIT -> {
                 if (rules.state() == SlotExport.State.ESTABLISHING) {
                     loop.timer(PAUSE_MS, this::proceed);

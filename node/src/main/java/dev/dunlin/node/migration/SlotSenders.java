@@ -47,6 +47,7 @@ final class SlotSenders implements KeyChanges {
     private final Deque<SlotSender> waiting = new ArrayDeque<>();
     private final List<SlotSender> running = new ArrayList<>();
     private SlotSet held = SlotSet.EMPTY;
+    private String haltAt = "";
 
     /// @param retryHeld runs the commands that waited for slots
     SlotSenders(
@@ -116,6 +117,7 @@ final class SlotSenders implements KeyChanges {
                 && cluster.viewOfPrimary() != null) {
             SlotSender next = waiting.remove();
             running.add(next);
+            next.haltAt(haltAt);
             // From now on a successor of this node must ask who has the slots.
             oldCopies.add(next.slots());
             next.start(sockets, cluster.view());
@@ -183,6 +185,11 @@ final class SlotSenders implements KeyChanges {
     void look(ClusterView view) {
         List.copyOf(running).forEach(sender -> sender.look(view));
         start();
+    }
+
+    void haltAt(String state) {
+        haltAt = state;
+        running.forEach(sender -> sender.haltAt(state));
     }
 
     void close() {

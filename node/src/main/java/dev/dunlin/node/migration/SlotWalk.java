@@ -19,6 +19,7 @@ final class SlotWalk {
     private int slot;
     private int database;
     private long cursor;
+    private boolean begun;
 
     SlotWalk(Keyspace keyspace, SlotSet slots) {
         this.keyspace = keyspace;
@@ -31,10 +32,15 @@ final class SlotWalk {
         return slot < 0 || which <= slot;
     }
 
+    boolean hasBegun() {
+        return begun;
+    }
+
     /// Visits the next few keys.
     ///
     /// @return false when there are no more
     boolean next(Consumer<KeyName> visitor) {
+        begun = true;
         while (slot >= 0) {
             Database current = keyspace.database(database);
             if (current.slotSize(slot) > 0) {
