@@ -66,12 +66,22 @@ class AofHistoryTest {
     @Test
     void givenAPair_whenEitherStartsAgain_thenOnlyWhatWasMissedIsSent() throws Exception {
         try {
+            // After a full sync the replica's file is valid only once its first base is written.
+            try (var c = new RawConnection(primary.port())) {
+                c.call("SET", "before0", "1");
+                TestNodes.await(
+                        "the replica's file has all",
+                        60,
+                        () -> c.call("WAITAOF", "0", "1", "1000").endsWith(" :1]"));
+            }
             replica.kill();
             primary.ask("SET", "missed", "2");
             startAgain(replica);
             awaitLink();
             assertThat(primary.info("sync_full")).isEqualTo("1");
             assertThat(primary.info("sync_partial_ok")).isEqualTo("1");
+            TestNodes.await(
+                    "it has caught up", 60, () -> replica.ask("EXISTS", "missed").equals(":1"));
             assertThat(replica.ask("MGET", "before19", "missed")).isEqualTo("[$1 $2]");
 
             primary.terminate();

@@ -102,6 +102,8 @@ class RestartSyncTest {
 
                 assertThat(primary.info("sync_full")).isEqualTo("1");
                 assertThat(primary.info("sync_partial_ok")).isEqualTo("1");
+                TestNodes.await(
+                        "it has caught up", 60, () -> replica.ask("EXISTS", "missed").equals(":1"));
                 assertThat(replica.ask("MGET", "before99", "missed")).isEqualTo("[$1 $2]");
 
                 replica.kill();
