@@ -78,7 +78,8 @@ final class CrowdRun implements Callable<Integer> {
                         memoryMib,
                         fileHandles,
                         connections,
-                        Duration.ofMillis(pauseMs));
+                        Duration.ofMillis(pauseMs),
+                        Duration.ofMillis(WAIT_MS_MAX));
         boolean good = true;
         for (ServerUnderTest server : options.servers()) {
             PrintWriter out = options.out();
@@ -95,11 +96,9 @@ final class CrowdRun implements Callable<Integer> {
                     server.label(), result.longestWaitMs(), result.memoryMib());
             result.counts().forEach((what, count) -> out.printf("  %,d %s%n", count, what));
             result.violations().forEach(violation -> out.println("  VIOLATION " + violation));
-            if (result.longestWaitMs() > WAIT_MS_MAX) {
-                out.printf("  VIOLATION a PING waited longer than %d ms%n", WAIT_MS_MAX);
-            }
+
             out.flush();
-            good &= result.violations().isEmpty() && result.longestWaitMs() <= WAIT_MS_MAX;
+            good &= result.violations().isEmpty();
         }
         return good ? ExitCode.OK : ExitCode.LIVENESS;
     }

@@ -10,6 +10,8 @@ import dev.dunlin.chaos.cluster.Standalone;
 import dev.dunlin.chaos.workload.Workers;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +34,14 @@ public final class Crowd {
     /// @param fileHandles `ulimit -n` of the node, 0 for that of this process
     /// @param connections idle ones, besides the clients that do something
     /// @param pause of a client between two commands
+    /// @param waitMax how long a PING may wait
     public record Plan(
-            Duration length, int memoryMib, int fileHandles, int connections, Duration pause) {}
+            Duration length,
+            int memoryMib,
+            int fileHandles,
+            int connections,
+            Duration pause,
+            Duration waitMax) {}
 
     /// How it went.
     ///
@@ -71,6 +79,7 @@ public final class Crowd {
                     });
             crowd.letIn(place.node());
             crowd.afterwards(place);
+            crowd.keepLog(place.node());
         } catch (IOException e) {
             throw new HarnessException("cannot read the node's files", e);
         } catch (InterruptedException e) {
@@ -107,6 +116,7 @@ public final class Crowd {
         // It is connected first, so that it has a place.
         try (var workers = new Workers();
                 var watcher = new PipelineClient(node.address(), PATIENCE)) {
+            fill(watcher);
             for (int i = 0; i < 8; i++) {
                 workers.start("mixed-" + i, guests.mixed(i));
                 workers.start("slow-reader-" + i, guests.slowReader(i));
@@ -122,6 +132,21 @@ public final class Crowd {
             if (violations.isEmpty()) {
                 workers.stopAll();
             }
+        }
+    }
+
+    /// Takes two thirds of `maxmemory`, so that the crowd reaches the limit on a slow machine too.
+    private void fill(PipelineClient client) throws IOException {
+        for (int i = 0; i < plan.memoryMib() / 4; i++) {
+            tally.reply(client.ask("SETRANGE", "filling:" + i, Long.toString(MIB - 1), "x"));
+        }
+    }
+
+    private void keepLog(ChaosNode node) throws IOException {
+        if (!result().violations().isEmpty()) {
+            Path kept = Files.createTempFile("dunlin-crowd-", ".log");
+            Files.copy(node.log(), kept, StandardCopyOption.REPLACE_EXISTING);
+            progress.accept("the node's log is kept in " + kept);
         }
     }
 
@@ -184,11 +209,14 @@ public final class Crowd {
     }
 
     private Result result() {
+        List<String> all = new ArrayList<>(violations);
+        if (TimeUnit.NANOSECONDS.toMillis(longestWaitNs) > plan.waitMax().toMillis()) {
+            all.add("a PING waited longer than " + plan.waitMax().toMillis() + " ms");
+        }
         tally.unclear()
-                .forEach((text, count) ->
-                        violations.add("unclear error, " + count + " times: " + text));
+                .forEach((text, count) -> all.add("unclear error, " + count + " times: " + text));
         if (memoryBytes > plan.memoryMib() * MIB) {
-            violations.add("it took " + memoryBytes / MIB + " MiB of memory");
+            all.add("it took " + memoryBytes / MIB + " MiB of memory");
         }
         var counts = new java.util.TreeMap<String, Long>();
         tally.counts().forEach((what, count) -> counts.put(what, count.sum()));
@@ -196,6 +224,6 @@ public final class Crowd {
                 TimeUnit.NANOSECONDS.toMillis(longestWaitNs),
                 memoryBytes / MIB,
                 counts,
-                List.copyOf(violations));
+                List.copyOf(all));
     }
 }

@@ -14,7 +14,13 @@ class CrowdSmokeTest {
     @Test
     void givenASmallNode_whenACrowdComes_thenItRefusesClearlyAndGoesOn() {
         var plan =
-                new Crowd.Plan(Duration.ofSeconds(5), 512, 150, CONNECTIONS, Duration.ofMillis(5));
+                new Crowd.Plan(
+                        Duration.ofSeconds(5),
+                        512,
+                        150,
+                        CONNECTIONS,
+                        Duration.ofMillis(5),
+                        Duration.ofMinutes(1));
 
         Crowd.Result result = Crowd.run(Smoke.dunlin(), plan, line -> {});
 

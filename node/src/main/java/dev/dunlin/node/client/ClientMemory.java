@@ -85,14 +85,15 @@ public final class ClientMemory {
 
     /// Returns if the replies of one client may take so many bytes.
     ///
+    /// @param ownBytes the part of them that belongs to the running command
     /// @throws ReplyWriter.NoRoom when there will be room later
     /// @throws CommandException when there can never be room for them
-    public void require(long bytes) {
+    public void require(long bytes, long ownBytes) {
         long room = bytesMax / 4 * 3;
         if (measuredBytes + grownBytes + bytes <= room) {
             return;
         }
-        if (bytes > room) {
+        if (ownBytes > room) {
             throw new CommandException(RespError.replyTooLong(room));
         }
         if (!crowded) {

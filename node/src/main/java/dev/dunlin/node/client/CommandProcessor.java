@@ -48,6 +48,10 @@ public final class CommandProcessor {
     private final ClientMemory clientMemory;
     private final BusyClients busy;
     private final long requestBytesMax = BufferShares.ofProcess().requestBytes();
+
+    /// With more replies than this, the rest of a pipeline waits, so that none of its writes loses its reply for lack of memory.
+    private final long repliesBytesMax = BufferShares.ofProcess().clientBytes() / 2;
+
     private final Requests requests = new Requests();
     private final Args args;
 
@@ -316,7 +320,7 @@ public final class CommandProcessor {
                 continueInTask(client);
                 return i == first ? start : requests.end(i - 1);
             }
-            if (!run(client, rows[i])) {
+            if (reply.takenBytes() > repliesBytesMax || !run(client, rows[i])) {
                 held.hold(client);
                 return i == first ? start : requests.end(i - 1);
             }

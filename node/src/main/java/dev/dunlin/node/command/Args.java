@@ -18,6 +18,9 @@ import dev.dunlin.node.value.Texts;
 ///
 /// Thread: owned by the node's loop.
 public final class Args implements Requests.Binder, Texts {
+    /// A text is decoded, and often put into lower case or quoted in an error.
+    private static final int TEXT_COPIES = 8;
+
     private final HashIndex index;
     private final boolean slotted;
 
@@ -79,6 +82,11 @@ public final class Args implements Requests.Binder, Texts {
     @Override
     public int bytes(int argument) {
         return lengths[offset + argument];
+    }
+
+    /// {@return about how many bytes the request has} A guess: arguments usually follow each other in memory, but not always.
+    long span() {
+        return Math.max(0, address(count - 1) + bytes(count - 1) - address(0));
     }
 
     /// {@return the hash of a key}
@@ -166,21 +174,20 @@ public final class Args implements Requests.Binder, Texts {
 
     /// {@return a copy of the argument's bytes}
     public byte[] copy(int argument) {
-        byte[] copy = new byte[bytes(argument)];
-        Memory.copyOut(address(argument), copy, 0, copy.length);
-        return copy;
+        return CommandContext.copy(address(argument), bytes(argument));
     }
 
     /// {@return the argument as text}
     public String text(int argument) {
+        HeapRoom.require((long) TEXT_COPIES * bytes(argument));
         return new String(copy(argument), UTF_8);
     }
 
     /// {@return the first bytes of the argument, with one character for each}
     public String bytesAsText(int argument, int bytesMax) {
-        byte[] first = new byte[Math.min(bytes(argument), bytesMax)];
-        Memory.copyOut(address(argument), first, 0, first.length);
-        return new String(first, ISO_8859_1);
+        int length = Math.min(bytes(argument), bytesMax);
+        HeapRoom.require((long) TEXT_COPIES * length);
+        return new String(CommandContext.copy(address(argument), length), ISO_8859_1);
     }
 
     /// {@return copies of all arguments}

@@ -837,6 +837,7 @@ public final class CommandContext {
 
     /// {@return a copy of bytes in native memory}
     public static byte[] copy(long address, int bytes) {
+        HeapRoom.require(bytes);
         byte[] copy = new byte[bytes];
         Memory.copyOut(address, copy, 0, bytes);
         return copy;

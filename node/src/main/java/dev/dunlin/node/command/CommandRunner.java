@@ -191,7 +191,7 @@ public final class CommandRunner {
             reply.queued();
             return true;
         }
-        callAlone(client, ready, args, reply);
+        callAlone(client, ready, args, reply, false);
         if (waitsForRoom) {
             waitsForRoom = false;
             return false;
@@ -218,14 +218,15 @@ public final class CommandRunner {
     }
 
     /// Calls a command that is not part of another one, and deals with a reply for which there is no room.
-    private void callAlone(Client client, Command command, Args args, ReplyWriter reply) {
+    private void callAlone(
+            Client client, Command command, Args args, ReplyWriter reply, boolean again) {
         long mark = reply.mark();
         boolean dropped;
         reply.mayWait(command.has(Flag.READONLY));
         reply.beginDroppable(replyBytesMax);
         running++;
         try {
-            call(client, command, args, reply);
+            invoke(client, command, args, reply, again);
         } finally {
             reply.mayWait(false);
             dropped = reply.endDroppable(mark);
@@ -253,7 +254,7 @@ public final class CommandRunner {
             reply.error(refusal);
             return;
         }
-        invoke(client, command, args, reply, true);
+        callAlone(client, command, args, reply, true);
         if (log.isActive()) {
             client.logOffset(log.offset());
         }
@@ -280,15 +281,14 @@ public final class CommandRunner {
     }
 
     /// Runs a command that has passed all checks and logs what it changed.
-    void call(Client client, Command command, Args args, ReplyWriter reply) {
-        command.countCall();
-        ctx.services().stats().commandsProcessed++;
-        invoke(client, command, args, reply, false);
-    }
-
+    ///
     /// @param again whether this is another try of a command that was waiting
     private void invoke(
             Client client, Command command, Args args, ReplyWriter reply, boolean again) {
+        if (!again) {
+            command.countCall();
+            ctx.services().stats().commandsProcessed++;
+        }
         Effects effects = ctx.effects();
         boolean listening = log.isActive();
         effects.listening(listening);
@@ -298,9 +298,17 @@ public final class CommandRunner {
         long startNs = timing.starting(command, alone, ctx.nowMs());
         ctx.starting(command);
         try {
+            if (command.has(Flag.WRITE) && !client.fromPrimary()) {
+                HeapRoom.requireForWrite(command, args, listening);
+            }
             command.handler().run(ctx, args, reply);
             failure = null;
         } catch (CommandException e) {
+            if (e.error() == HeapRoom.FULL
+                    && command.has(Flag.WRITE)
+                    && ctx.dirty() != dirtyBefore) {
+                throw Invariant.broken("a write has stopped halfway", e);
+            }
             failure = e.error();
             command.countFailed();
             if (!e.isCounted()) {
@@ -422,7 +430,7 @@ public final class CommandRunner {
 
     /// Runs one command of [#runTogether]. Its arguments must stay in memory as long as [#needsArguments] says so.
     public void callInside(Client client, Command command, Args args, ReplyWriter reply) {
-        call(client, command, args, reply);
+        invoke(client, command, args, reply, false);
         if (ranMessage) {
             messages.add(QueuedCommand.copyOf(command, args));
         }
@@ -498,6 +506,9 @@ public final class CommandRunner {
     }
 
     private static String quoted(Args args, int argument, int bytesMax) {
-        return RespError.quoted(args.copy(argument), bytesMax);
+        return RespError.quoted(
+                CommandContext.copy(
+                        args.address(argument), Math.min(args.bytes(argument), bytesMax)),
+                bytesMax);
     }
 }

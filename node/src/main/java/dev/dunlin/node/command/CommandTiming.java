@@ -126,11 +126,8 @@ public final class CommandTiming {
         if (!inBatch) {
             return;
         }
-        int last = args.count() - 1;
-        // A guess: arguments usually follow each other in memory, but not always. When the
-        // reply has filled a buffer, the difference is much larger than its size.
-        long span = args.address(last) + args.bytes(last) - args.address(0);
-        long bytes = reply.mark() - mark + Math.max(0, span);
+        // When the reply has filled a buffer, the difference is much larger than its size.
+        long bytes = reply.mark() - mark + args.span();
         if (logs.mayBeLarge(bytes, args.count())) {
             logs.addLarge(client, command, args, reply.bytesSince(mark), nowMs);
         }

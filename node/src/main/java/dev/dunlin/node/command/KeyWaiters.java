@@ -6,7 +6,6 @@ import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -191,20 +190,18 @@ public final class KeyWaiters {
         } finally {
             trying = null;
         }
-        byte[] answer = take();
-        if (!waiter.asksAgain) {
-            waiter.end(out -> out.raw(answer));
+        List<ByteBuf> answer = new ArrayList<>(1);
+        reply.finish(answer::add);
+        if (waiter.asksAgain || waiter.client.wantsNoReply()) {
+            answer.forEach(ByteBuf::release);
+            answer.clear();
         }
-    }
-
-    private byte[] take() {
-        var bytes = new ByteArrayOutputStream();
-        reply.finish(buffer -> {
-            byte[] copy = new byte[buffer.readableBytes()];
-            buffer.readBytes(copy).release();
-            bytes.writeBytes(copy);
-        });
-        return bytes.toByteArray();
+        if (!waiter.asksAgain) {
+            waiter.end(out -> {
+                answer.forEach(out::shared);
+                answer.forEach(ByteBuf::release);
+            });
+        }
     }
 
     /// Ends the wait of clients whose keys this node does not serve any more.

@@ -23,6 +23,9 @@ public final class DoubleParser {
         1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15
     };
 
+    /// A longer text is not a number. No double needs more than 1,100 digits.
+    private static final int TEXT_BYTES_MAX = 64 << 10;
+
     private DoubleParser() {}
 
     /// Reads a decimal of up to fifteen digits without an exponent, which is what most numbers are, and allocates nothing. Both
@@ -62,7 +65,7 @@ public final class DoubleParser {
     /// @return NaN when it is not a number
     public static double parse(long address, int bytes) {
         double simple = parseShort(address, bytes);
-        if (!Double.isNaN(simple)) {
+        if (!Double.isNaN(simple) || bytes > TEXT_BYTES_MAX) {
             return simple;
         }
         String text = text(address, bytes);
@@ -79,7 +82,7 @@ public final class DoubleParser {
     /// @return NaN when it is not a number
     public static double parseBound(long address, int bytes) {
         double simple = parseShort(address, bytes);
-        if (!Double.isNaN(simple)) {
+        if (!Double.isNaN(simple) || bytes > TEXT_BYTES_MAX) {
             return simple;
         }
         return parseBound(text(address, bytes));

@@ -43,8 +43,9 @@ public final class ReplyWriter {
     public interface Room {
         /// Called before the replies to one client take this many bytes; returns if they may.
         ///
+        /// @param ownBytes the part of them that belongs to the running command
         /// @throws NoRoom when they have to wait until there is room
-        void require(long bytes);
+        void require(long bytes, long ownBytes);
     }
 
     /// A reply has to wait until other clients have read theirs. The caller must drop the part that was written, and run the
@@ -73,6 +74,9 @@ public final class ReplyWriter {
     /// Capacity of all buffers that were taken since `begin`.
     private long takenBytes;
 
+    /// The part of that which earlier commands have taken.
+    private long earlierBytes;
+
     private boolean mayWait;
 
     /// From how many bytes a reply is dropped; 0 when it never is.
@@ -83,7 +87,7 @@ public final class ReplyWriter {
 
     /// For replies that are short, or that nobody reads.
     public ReplyWriter(ByteBufAllocator allocator) {
-        this(allocator, bytes -> {});
+        this(allocator, (_, _) -> {});
     }
 
     /// @param room asked before replies become long, if [#mayWait]
@@ -103,6 +107,7 @@ public final class ReplyWriter {
     /// @param bytesMax the most that the replies to one client may take
     public void beginDroppable(long bytesMax) {
         droppedFromBytes = bytesMax;
+        earlierBytes = takenBytes;
     }
 
     /// {@return whether there was no memory for the reply since [#beginDroppable]} Then all that was written since `mark` is gone.
@@ -140,6 +145,11 @@ public final class ReplyWriter {
     /// {@return bytes written since `begin`}
     public long writtenBytes() {
         return bytesSince(0);
+    }
+
+    /// {@return bytes of memory that the replies since `begin` take}
+    public long takenBytes() {
+        return takenBytes;
     }
 
     /// {@return bytes written since `mark`}
@@ -475,7 +485,7 @@ public final class ReplyWriter {
         int usualBytes = full == null ? FIRST_BUFFER_BYTES : BUFFER_BYTES;
         int nextBytes = (int) Math.max(usualBytes, bytes);
         if (mayWait && takenBytes + nextBytes > SMALL_BYTES_MAX) {
-            room.require(takenBytes + nextBytes);
+            room.require(takenBytes + nextBytes, takenBytes - earlierBytes + nextBytes);
         }
         ByteBuf next = allocate(nextBytes);
         takenBytes += next.capacity();

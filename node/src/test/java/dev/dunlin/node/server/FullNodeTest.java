@@ -423,4 +423,19 @@ class FullNodeTest {
             assertThat(c.reply()).startsWith("-WRONGTYPE");
         }
     }
+
+    @Test
+    void givenAPipeline_whenItsRepliesFitOnlyOneAfterTheOther_thenTheClientGetsAll()
+            throws Exception {
+        int bytes = 7 << 20;
+        try (var node = start();
+                var c = new RawConnection(node.port())) {
+            c.call("SETRANGE", "large", Integer.toString(bytes - 1), "x");
+
+            c.send("GET large\r\n".repeat(4));
+
+            assertThat(Stream.generate(c::reply).limit(4).map(String::length))
+                    .containsOnly(1 + bytes);
+        }
+    }
 }

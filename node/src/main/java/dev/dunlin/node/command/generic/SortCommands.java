@@ -11,6 +11,7 @@ import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.command.KeySpec;
 import dev.dunlin.node.config.ProcessDirectives;
 import dev.dunlin.node.keyspace.ValueKind;
@@ -77,6 +78,7 @@ public final class SortCommands {
     private static void run(CommandContext ctx, Args args, SortRequest request, ReplyWriter reply) {
         int ref = request.stores() ? ctx.write(args, 1) : ctx.read(args, 1);
         List<byte[]> elements = new ArrayList<>();
+        var room = new HeapRoom();
         boolean isSet = false;
         if (ref != CommandContext.MISSING) {
             int kind = Entry.kind(ctx.entry(ref));
@@ -84,17 +86,17 @@ public final class SortCommands {
                 throw new CommandException(RespError.WRONG_TYPE);
             }
             isSet = ValueKind.isSet(kind);
-            SortableKeys.addTo(ctx, ref, elements);
+            SortableKeys.addTo(ctx, ref, element -> elements.add(room.keep(element)));
         }
         String locale = ctx.services().settings().get(ProcessDirectives.LOCALE_COLLATE);
         try (var lookup = new SortLookup(ctx)) {
             List<byte[]> sorted =
                     request.sorts()
-                            ? SortOrder.sort(elements, request, lookup, locale)
+                            ? SortOrder.sort(elements, request, lookup, locale, room)
                             : unsorted(elements, isSet, request);
             List<byte[]> window = request.window(sorted);
             if (request.stores()) {
-                store(ctx, args, request, results(window, request, lookup), reply);
+                store(ctx, args, request, results(window, request, lookup, room), reply);
             } else {
                 reply(window, request, lookup, reply);
             }
@@ -116,15 +118,15 @@ public final class SortCommands {
     }
 
     private static List<byte[]> results(
-            List<byte[]> window, SortRequest request, SortLookup lookup) {
+            List<byte[]> window, SortRequest request, SortLookup lookup, HeapRoom room) {
         if (request.gets().isEmpty()) {
             return window;
         }
-        List<byte[]> results = new ArrayList<>(window.size() * request.gets().size());
+        List<byte[]> results = new ArrayList<>();
         for (byte[] element : window) {
             for (SortPattern pattern : request.gets()) {
                 byte @Nullable [] value = lookup.get(pattern, element);
-                results.add(value == null ? NOTHING : value);
+                results.add(room.keep(value == null ? NOTHING : value));
             }
         }
         return results;

@@ -4,6 +4,7 @@ package dev.dunlin.node.command.generic;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.offheap.Collation;
 import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;
@@ -43,12 +44,19 @@ final class SortOrder {
     /// @param locale `locale-collate`
     /// @throws CommandException when a weight should be a number and is not
     static List<byte[]> sort(
-            List<byte[]> elements, SortRequest request, SortLookup lookup, String locale) {
+            List<byte[]> elements,
+            SortRequest request,
+            SortLookup lookup,
+            String locale,
+            HeapRoom room) {
         List<Weighed> weighed = new ArrayList<>(elements.size());
         SortPattern by = request.by();
         boolean numbers = true;
         for (byte[] element : elements) {
             byte @Nullable [] weight = by == null ? element : lookup.get(by, element);
+            if (by != null && weight != null) {
+                room.keep(weight);
+            }
             double score = 0;
             if (!request.alphabetic() && weight != null) {
                 score = number(weight);

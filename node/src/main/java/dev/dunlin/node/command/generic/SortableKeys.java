@@ -8,6 +8,7 @@ import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.value.ListValue;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// What SORT needs from lists, sets and sorted sets.
 ///
@@ -21,26 +22,26 @@ final class SortableKeys {
     }
 
     /// Adds copies of all elements in their own order: a list's from its head, a sorted set's by score, a set's in any order.
-    static void addTo(CommandContext ctx, int ref, List<byte[]> elements) {
+    static void addTo(CommandContext ctx, int ref, Consumer<byte[]> elements) {
         int kind = Entry.kind(ctx.entry(ref));
         if (ValueKind.isList(kind)) {
             ListValue list = ctx.values().lists().open(ref);
             for (boolean there = list.seek(0); there; there = list.next()) {
                 list.show();
-                elements.add(CommandContext.copy(list.elementAddress(), list.elementBytes()));
+                elements.accept(CommandContext.copy(list.elementAddress(), list.elementBytes()));
             }
         } else if (ValueKind.isSet(kind)) {
             ctx.values()
                     .sets()
                     .open(ref)
                     .forEach(member ->
-                            elements.add(CommandContext.copy(member.address(), member.bytes())));
+                            elements.accept(CommandContext.copy(member.address(), member.bytes())));
         } else {
             ctx.values()
                     .sortedSets()
                     .open(ref)
                     .forEach(element ->
-                            elements.add(
+                            elements.accept(
                                     CommandContext.copy(
                                             element.memberAddress(), element.memberBytes())));
         }

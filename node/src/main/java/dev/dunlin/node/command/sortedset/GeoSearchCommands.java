@@ -4,6 +4,7 @@ package dev.dunlin.node.command.sortedset;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -100,6 +101,7 @@ final class GeoSearchCommands {
     private static List<Place> search(SortedSetValue set, GeoSearchRequest request) {
         List<Place> found = new ArrayList<>();
         GeoShape shape = request.shape();
+        var room = new HeapRoom();
         long enough = request.any() ? request.count() : Long.MAX_VALUE;
         shape.forEachRange((from, to) -> {
             int first = set.rankOfScore((double) from, false);
@@ -111,7 +113,7 @@ final class GeoSearchCommands {
                         false,
                         element -> {
                             if (found.size() < enough) {
-                                addIfInside(shape, element, found);
+                                addIfInside(shape, element, found, room);
                             }
                         });
             }
@@ -129,7 +131,8 @@ final class GeoSearchCommands {
                 : found;
     }
 
-    private static void addIfInside(GeoShape shape, SortedSetValue element, List<Place> found) {
+    private static void addIfInside(
+            GeoShape shape, SortedSetValue element, List<Place> found, HeapRoom room) {
         long bits = (long) element.score();
         double longitude = Geohash.longitude(bits, Geohash.STEPS);
         double latitude = Geohash.latitude(bits, Geohash.STEPS);
@@ -137,7 +140,9 @@ final class GeoSearchCommands {
         if (distance != GeoShape.OUTSIDE) {
             found.add(
                     new Place(
-                            CommandContext.copy(element.memberAddress(), element.memberBytes()),
+                            room.keep(
+                                    CommandContext.copy(
+                                            element.memberAddress(), element.memberBytes())),
                             element.score(),
                             distance,
                             longitude,

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command;
+
+import dev.dunlin.node.resp.RespError;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/// Refuses a command that would copy more into the Java heap than there is room for, because a full heap ends the node.
+///
+/// An object adds up the many small copies of one command; the static methods are for single large ones.
+///
+/// Thread: the node's loop.
+public final class HeapRoom {
+    static final RespError FULL =
+            RespError.of(
+                    "ERR the command needs more of the Java heap than is free; raise DUNLIN_HEAP");
+
+    /// Less than this always fits into the part of the heap that is kept free.
+    private static final int UNCHECKED_BYTES = 1 << 20;
+
+    /// An array has to fit into the old generation, which has two thirds of the heap.
+    private static final long USABLE_BYTES = Runtime.getRuntime().maxMemory() / 3 * 2;
+
+    /// What it takes to sort or log an element: an object that refers to it, and places in lists.
+    private static final int ELEMENT_BYTES = 40;
+
+    /// Watches, blocked clients, tracking and the log may each copy a key.
+    private static final int KEY_COPIES = 4;
+
+    /// Commands whose values are copied for the log after they have been stored.
+    private static final Set<String> REWRITTEN =
+            Set.of(
+                    "setex",
+                    "psetex",
+                    "msetex",
+                    "getset",
+                    "xadd",
+                    "geoadd",
+                    "hsetex",
+                    "hgetex",
+                    "hgetdel",
+                    "hincrbyfloat",
+                    "hexpire",
+                    "hpexpire",
+                    "hexpireat",
+                    "hpexpireat",
+                    "hpersist");
+
+    private long elements;
+    private long uncheckedBytes;
+
+    /// {@return `element`, which the command keeps until it ends}
+    ///
+    /// @throws CommandException when all of them together are too much
+    public byte[] keep(byte[] element) {
+        elements++;
+        uncheckedBytes += ELEMENT_BYTES + element.length;
+        if (uncheckedBytes >= UNCHECKED_BYTES) {
+            uncheckedBytes = 0;
+            require(UNCHECKED_BYTES + elements * ELEMENT_BYTES);
+        }
+        return element;
+    }
+
+    /// @throws CommandException unless so many bytes are free
+    public static void require(long bytes) {
+        if (bytes >= UNCHECKED_BYTES && bytes > freeBytes()) {
+            CommandException.check(bytes <= USABLE_BYTES, FULL);
+            // Most of what is in use may be garbage.
+            System.gc();
+            CommandException.check(bytes <= freeBytes(), FULL);
+        }
+    }
+
+    /// Requires room for what a write copies after it has changed something, when it is too late to refuse it.
+    ///
+    /// @param logged whether anybody reads the log
+    static void requireForWrite(Command command, Args args, boolean logged) {
+        if (args.span() >= UNCHECKED_BYTES) {
+            requireForLongWrite(command, args, logged);
+        }
+    }
+
+    private static void requireForLongWrite(Command command, Args args, boolean logged) {
+        command.forEachKey(args, key -> require((long) KEY_COPIES * args.bytes(key)));
+        boolean setWithOptions = command.name().equals("set") && args.count() > 3;
+        if (logged && (setWithOptions || REWRITTEN.contains(command.name()))) {
+            require(
+                    UNCHECKED_BYTES
+                            + IntStream.range(0, args.count())
+                                    .mapToLong(i -> (long) ELEMENT_BYTES + args.bytes(i))
+                                    .sum());
+        }
+    }
+
+    private static long freeBytes() {
+        Runtime runtime = Runtime.getRuntime();
+        return USABLE_BYTES - (runtime.totalMemory() - runtime.freeMemory());
+    }
+}
