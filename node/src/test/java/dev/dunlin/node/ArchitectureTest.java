@@ -139,6 +139,7 @@ class ArchitectureTest {
             Set.of(
                     "java.lang.System.currentTimeMillis",
                     "java.time.Instant.now",
+                    ROOT + ".command.NodeServices.exactTime",
                     ROOT + ".loop.NodeLoop.unixMs",
                     ROOT + ".command.CommandContext.nowMs");
 

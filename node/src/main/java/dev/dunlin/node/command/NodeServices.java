@@ -8,6 +8,7 @@ import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.tracking.Tracking;
+import java.time.Instant;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,9 @@ public interface NodeServices {
 
     /// {@return the time in milliseconds for durations and deadlines; nobody can set this clock, as they can that of the machine}
     long clockMs();
+
+    /// {@return the date and time at this instant, by the clock that keys expire by}
+    Instant exactTime();
 
     /// Runs `task` on the loop after `delayMs`, in a turn of its own.
     ///

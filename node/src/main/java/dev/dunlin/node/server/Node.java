@@ -83,15 +83,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -116,6 +119,7 @@ public final class Node implements AutoCloseable, NodeServices {
     private final EventLoopGroup group;
     private final ExecutorService background;
     private final NodeLoop loop;
+    private final InstantSource wallClock;
     private final Network network;
     private final Keyspace keyspace;
     private final KeyspaceStats stats = new KeyspaceStats();
@@ -155,18 +159,25 @@ public final class Node implements AutoCloseable, NodeServices {
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
-    private Node(Settings settings, Runnable stop, Disk disk, LongSupplier wallClock)
+    private Node(
+            Settings settings,
+            Runnable stop,
+            Disk disk,
+            InstantSource wallClock,
+            Deque<Runnable> undo)
             throws IOException, NodesConfException {
         this.settings = settings;
         this.stop = stop;
+        this.wallClock = wallClock;
         for (Settings.Renaming renaming : settings.renamings()) {
             commands.rename(renaming);
         }
         hotSettings = new HotSettings(settings);
         Transport transport = Transport.choose(settings.get(Directives.IO_TRANSPORT));
         group = transport.singleThread("node-" + NetworkDirectives.mainPort(settings));
-        loop = new NodeLoop(group.next(), wallClock);
+        loop = new NodeLoop(group.next(), wallClock::millis);
         background = loop.newBackground();
+        undo.add(this::endThreads);
         clustered = settings.get(Directives.CLUSTER_ENABLED);
         var random = new SecureRandom();
         observation = new Observation(transport.label(), loop.nowMs(), random);
@@ -177,6 +188,7 @@ public final class Node implements AutoCloseable, NodeServices {
                                 clustered ? Directives.CLUSTER_DATABASES : Directives.DATABASES),
                         clustered ? KeySlot.COUNT : 1,
                         random.nextLong());
+        undo.add(keyspace::close);
         keyspace.access().time(loop.nowMs());
         pubSub = new PubSub(loop::submit, PooledByteBufAllocator.DEFAULT);
         tracking = new Tracking(loop::submit);
@@ -380,9 +392,12 @@ public final class Node implements AutoCloseable, NodeServices {
                                 loop, network::toPeer, settings, replication, seat::member),
                         () -> shutDown.complete(true));
         server = new RespServer(loop, transport, settings, network, clients, processor, stats);
+        undo.addFirst(server::close);
         server.bind();
         health = new NodeHealth(loop::idleMs);
         http = Endpoints.open(transport, loop, context, health, network::certificates);
+        undo.clear();
+        undo.add(this::close);
         // The bus considers a loop that does not turn stalled, so the
         // ticks must begin before it starts.
         Duties duties = duties();
@@ -471,13 +486,20 @@ public final class Node implements AutoCloseable, NodeServices {
     /// Same, but the append-only file is on `disk`, which tests can make fail.
     static Node start(Settings settings, Runnable stop, Disk disk)
             throws IOException, NodesConfException {
-        return start(settings, stop, disk, System::currentTimeMillis);
+        return start(settings, stop, disk, InstantSource.system());
     }
 
     /// Same, but the machine's clock is one that tests can set.
-    static Node start(Settings settings, Runnable stop, Disk disk, LongSupplier wallClock)
+    public static Node start(Settings settings, Runnable stop, Disk disk, InstantSource wallClock)
             throws IOException, NodesConfException {
-        return new Node(settings, stop, disk, wallClock);
+        // Inside a test the process lives on, so a start that fails must leave nothing behind.
+        Deque<Runnable> undo = new ArrayDeque<>();
+        try {
+            return new Node(settings, stop, disk, wallClock, undo);
+        } catch (IOException | NodesConfException | RuntimeException | Error e) {
+            undo.forEach(Runnable::run);
+            throw e;
+        }
     }
 
     /// The debug allocator costs several times as much, so only tests and fuzzing turn it on.
@@ -579,6 +601,11 @@ public final class Node implements AutoCloseable, NodeServices {
     @Override
     public long clockMs() {
         return loop.nowMs();
+    }
+
+    @Override
+    public Instant exactTime() {
+        return wallClock.instant();
     }
 
     @Override
@@ -813,12 +840,16 @@ public final class Node implements AutoCloseable, NodeServices {
             LOG.error("append-only file is not complete reason=\"{}\"", problem);
         }
         server.awaitDisconnected();
-        group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
-        background.shutdownNow();
+        endThreads();
         keyspace.close();
         if (http != null) {
             http.close();
         }
+    }
+
+    private void endThreads() {
+        group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+        background.shutdownNow();
     }
 
     private final class State implements NodeState {

@@ -28,6 +28,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -107,6 +108,11 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     @Override
     public @Nullable ClusterMember cluster() {
         return null;
+    }
+
+    @Override
+    public Instant exactTime() {
+        return Instant.now();
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.persistence.aof.SystemDisk;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +30,11 @@ public final class TestNodes {
 
     /// Starts a node on a machine whose clock the test can set.
     static Node start(Path dir, LongSupplier wallClock, String... directives) throws Exception {
-        return Node.start(settings(dir, directives), () -> {}, new SystemDisk(), wallClock);
+        return Node.start(
+                settings(dir, directives),
+                () -> {},
+                new SystemDisk(),
+                () -> Instant.ofEpochMilli(wallClock.getAsLong()));
     }
 
     private static Settings settings(Path dir, String... directives) throws Exception {

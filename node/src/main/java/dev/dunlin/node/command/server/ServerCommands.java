@@ -40,7 +40,7 @@ public final class ServerCommands {
 
     private static void time(CommandContext ctx, Args args, ReplyWriter reply) {
         // The only reply that needs the exact time, not the time at which the turn began.
-        Instant now = Instant.now();
+        Instant now = ctx.services().exactTime();
         reply.array(2);
         reply.bulkLong(now.getEpochSecond());
         reply.bulkLong(now.getNano() / 1000);
