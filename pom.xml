@@ -18,11 +18,13 @@
   <modules>
     <module>clusterbus</module>
     <module>node</module>
+    <module>testing</module>
     <module>controlplane</module>
     <module>cli</module>
     <module>chaos-tests</module>
     <module>benchmarks</module>
     <module>deploy</module>
+    <module>bom</module>
   </modules>
 
   <properties>
@@ -235,6 +237,21 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-deploy-plugin</artifactId>
+          <version>3.1.4</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-source-plugin</artifactId>
+          <version>3.3.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
           <version>3.4.0</version>
         </plugin>
@@ -376,6 +393,29 @@
                 <goals>
                   <goal>check</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- For `mvn deploy`; see bin/lib/maven-artifacts. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+                <configuration>
+                  <!-- The launchers put every jar of target on the class path. -->
+                  <outputDirectory>${project.build.directory}/sources</outputDirectory>
+                </configuration>
               </execution>
             </executions>
           </plugin>
