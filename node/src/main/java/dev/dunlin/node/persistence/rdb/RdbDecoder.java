@@ -179,7 +179,7 @@ final class RdbDecoder {
         };
     }
 
-    private int checkedBytes(long bytes) throws RdbFormatException {
+    int checkedBytes(long bytes) throws RdbFormatException {
         if (bytes < 0 || bytes > limits.stringBytesMax()) {
             throw corrupt(
                     "a string of "

@@ -79,6 +79,7 @@ public final class SketchRecord {
             for (; times > 0; times--) {
                 read(decoder, part.fields(), value);
             }
+            decoder.checkedBytes(value.writerIndex() + unused * 8);
             value.writeZero((int) unused * 8);
         }
         expect(decoder, ModuleData.END);
@@ -115,9 +116,7 @@ public final class SketchRecord {
                 case ModuleData.DOUBLE -> value.writeLongLE(decoder.input().readLong());
                 case ModuleData.STRING -> {
                     byte[] string = decoder.readString();
-                    if (string.length > RdbLimits.STRING_BYTES_MAX - value.writerIndex() - 8) {
-                        throw decoder.corrupt("a value that is too long");
-                    }
+                    decoder.checkedBytes((long) value.writerIndex() + string.length);
                     value.writeLongLE(string.length).writeBytes(string);
                 }
                 default -> value.writeLongLE(decoder.readNumber());
