@@ -2,6 +2,7 @@
 package dev.dunlin.node.persistence.rdb;
 
 import dev.dunlin.node.persistence.codec.Crc64;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -42,6 +43,9 @@ final class RdbInput {
     /// The checksum includes the buffer up to here.
     private int summedTo;
 
+    /// Gets all bytes that are read, at the same moments as the checksum.
+    private @Nullable ByteBuf copy;
+
     RdbInput(RdbSource source, boolean summing) {
         this.source = source;
         this.buffer = new byte[BUFFER_BYTES];
@@ -81,6 +85,12 @@ final class RdbInput {
     long checksum() {
         sum();
         return crc;
+    }
+
+    /// Appends what is read from now on to `target`, which is complete after the next call. Null ends the copying.
+    void copyTo(@Nullable ByteBuf target) {
+        sum();
+        copy = target;
     }
 
     /// Removes the bytes after the current position from the buffer and returns them. They were read from the source, but
@@ -163,9 +173,7 @@ final class RdbInput {
             if (read <= 0) {
                 throw corrupt("unexpected end of input");
             }
-            if (summing) {
-                crc = Crc64.update(crc, target, index, read);
-            }
+            passed(target, index, read);
             offsetOfBuffer += read;
             return read;
         }
@@ -202,9 +210,16 @@ final class RdbInput {
     }
 
     private void sum() {
-        if (summing) {
-            crc = Crc64.update(crc, buffer, summedTo, position - summedTo);
-        }
+        passed(buffer, summedTo, position - summedTo);
         summedTo = position;
+    }
+
+    private void passed(byte[] bytes, int index, int count) {
+        if (summing) {
+            crc = Crc64.update(crc, bytes, index, count);
+        }
+        if (copy != null) {
+            copy.writeBytes(bytes, index, Math.min(count, copy.maxWritableBytes()));
+        }
     }
 }

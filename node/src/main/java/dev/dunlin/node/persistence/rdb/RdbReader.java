@@ -4,6 +4,9 @@ package dev.dunlin.node.persistence.rdb;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +52,11 @@ public final class RdbReader {
 
     /// The value that was returned last, which must be read to its end before the next record.
     private @Nullable RdbValue unread;
+
+    private int payloadBytesMax;
+
+    /// The value that was returned last, as far as it has been read, if it is kept for [#payload].
+    private @Nullable ByteBuf kept;
 
     public RdbReader(RdbSource source, RdbLimits limits) {
         this.input = new RdbInput(source, limits.checksum());
@@ -101,6 +109,46 @@ public final class RdbReader {
         return hasChecksum;
     }
 
+    /// Makes [#payload] available for streams and values of modules, which commands cannot rebuild exactly.
+    public void keepPayloads(int bytesMax) {
+        payloadBytesMax = bytesMax;
+    }
+
+    /// Reads the rest of the current value.
+    ///
+    /// @return all of it as a [DumpPayload]; null when it is too long or was not kept
+    public byte @Nullable [] payload() throws IOException {
+        ByteBuf value = kept;
+        if (unread != null) {
+            unread.drain();
+            unread = null;
+        }
+        dropPayload();
+        if (value == null || value.maxWritableBytes() < DumpPayload.FOOTER_BYTES) {
+            return null;
+        }
+        DumpPayload.seal(value, 0);
+        return ByteBufUtil.getBytes(value);
+    }
+
+    /// Stops keeping the current value.
+    public void dropPayload() {
+        if (kept != null) {
+            input.copyTo(null);
+            kept = null;
+        }
+    }
+
+    private void keepPayload(RdbType type) {
+        switch (type) {
+            case STREAM, STREAM_2, STREAM_3, MODULE -> {
+                kept = Unpooled.buffer(1, payloadBytesMax).writeByte(type.code());
+                input.copyTo(kept);
+            }
+            default -> {}
+        }
+    }
+
     /// Skips what is left of the previous value, and reads the next record.
     ///
     /// @throws RdbFormatException when the file is invalid
@@ -113,6 +161,7 @@ public final class RdbReader {
         if (version == 0) {
             version = readMagic();
         }
+        dropPayload();
         if (unread != null) {
             unread.drain();
             unread = null;
@@ -217,6 +266,9 @@ public final class RdbReader {
                     currentType = type;
                     byte[] key = decoder.readString();
                     currentKey = key;
+                    if (payloadBytesMax > 0) {
+                        keepPayload(type);
+                    }
                     RdbValue value =
                             type == RdbType.STRING ? decoder.readStringValue() : values.parse(type);
                     if (ValueParser.isEmpty(value)) {
