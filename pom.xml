@@ -20,6 +20,7 @@
     <module>node</module>
     <module>testing</module>
     <module>controlplane</module>
+    <module>backup</module>
     <module>cli</module>
     <module>chaos-tests</module>
     <module>benchmarks</module>
@@ -34,6 +35,7 @@
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.6</assertj.version>
+    <awssdk.version>2.59.7</awssdk.version>
     <errorprone.version>2.50.0</errorprone.version>
     <grpc.version>1.77.0</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -119,6 +121,11 @@
       <dependency>
         <groupId>dev.dunlin</groupId>
         <artifactId>dunlin-controlplane</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dunlin</groupId>
+        <artifactId>dunlin-backup</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -64,19 +64,9 @@
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
     </dependency>
-    <!-- Tests run clusters of our own nodes: built before, but never on the class path of clusterctl and its control plane. -->
     <dependency>
       <groupId>dev.dunlin</groupId>
-      <artifactId>dunlin-node</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>dunlin-backup</artifactId>
     </dependency>
   </dependencies>
 

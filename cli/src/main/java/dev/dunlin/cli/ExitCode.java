@@ -10,7 +10,7 @@ public enum ExitCode {
     NOT_FOUND(3),
     /// The cluster is not in a state for this, or has changed since the plan was made.
     PRECONDITION(4),
-    /// The check found errors.
+    /// The check found errors, or a backup or file is damaged.
     FINDINGS(5),
     /// Waiting took too long; the workflow goes on.
     TIMED_OUT(6),

@@ -22,6 +22,8 @@ class ArchitectureTest {
                             resideInAPackage("dev.dunlin..")
                                     .and(not(resideInAPackage("dev.dunlin.cli..")))
                                     .and(not(resideInAPackage("dev.dunlin.controlplane.v1..")))
+                                    // Data goes from and to the nodes without a control plane.
+                                    .and(not(resideInAPackage("dev.dunlin.backup..")))
                                     // Both ends read their files of secrets in the same way.
                                     .and(not(resideInAPackage("dev.dunlin.clusterbus.tls")))
                                     .and(not(resideInAPackage("dev.dunlin.controlplane.secrets")))

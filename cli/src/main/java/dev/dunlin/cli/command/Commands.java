@@ -35,8 +35,8 @@ public final class Commands {
             })
     static final class Root {}
 
-    /// {@return the command line of this session}
-    public static CommandLine commandLine(Session session) {
+    /// {@return the command line of this session} If `args` begin with a command, the others may be left out, which saves time.
+    public static CommandLine commandLine(Session session, String... args) {
         var root = new CommandLine(new Root());
         List<Object> commands =
                 List.of(
@@ -50,11 +50,14 @@ public final class Commands {
                         new RebalanceCommand(session),
                         new FailoverCommand(session),
                         new WorkflowCommand(session),
+                        new BackupCommand(session),
+                        new RestoreCommand(session),
+                        new ImportCommand(session),
                         new CompletionCommand(session),
                         new CompleteNodesCommand(session),
                         new VersionCommand(session),
                         new WarmUpCommand());
-        commands.forEach(root::addSubcommand);
+        needed(commands, args).forEach(root::addSubcommand);
         var terminal = session.terminal();
         var ansi = terminal.color() ? Ansi.ON : Ansi.OFF;
         configure(root);
@@ -77,8 +80,8 @@ public final class Commands {
                     .println("  next: the same with DUNLIN_DEBUG=1 shows where; please report it");
             return ExitCode.FAILED.status();
         });
-        root.setParameterExceptionHandler((mistake, args) -> {
-            terminal.err().println(Mistake.text(mistake, args));
+        root.setParameterExceptionHandler((mistake, typed) -> {
+            terminal.err().println(Mistake.text(mistake, typed));
             return ExitCode.USAGE.status();
         });
         root.setExecutionStrategy(result -> {
@@ -89,6 +92,19 @@ public final class Commands {
             return new CommandLine.RunLast().execute(result);
         });
         return root;
+    }
+
+    private static List<Object> needed(List<Object> commands, String... args) {
+        for (Object command : commands) {
+            String name = command.getClass().getAnnotation(Command.class).name();
+            // A script for completion describes all commands.
+            if (args.length > 0
+                    && args[0].equals(name)
+                    && !(command instanceof CompletionCommand)) {
+                return List.of(command);
+            }
+        }
+        return commands;
     }
 
     /// Gives a command `--help`, and makes it list its options in the order in which they are declared.

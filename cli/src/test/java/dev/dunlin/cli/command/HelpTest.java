@@ -63,6 +63,9 @@ class HelpTest {
                 "rebalance",
                 "failover",
                 "workflow",
+                "backup",
+                "restore",
+                "import",
                 "completion",
                 "version"
             })

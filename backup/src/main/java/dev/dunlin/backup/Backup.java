@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dunlin.backup.run.BlockInput;
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.Trouble;
+import dev.dunlin.backup.server.Cut;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.server.Shard;
+import dev.dunlin.backup.server.Snapshot;
+import dev.dunlin.backup.store.Digests;
+import dev.dunlin.backup.store.Store;
+import java.io.IOException;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/// Makes a backup.
+///
+/// Thread: the caller's, which waits for one of each shard.
+public final class Backup {
+    /// A backup that was just made.
+    public record Made(StoredBackup stored, long keys) {}
+
+    private final Store store;
+    private final String folder;
+    private final Map<String, String> sums = new ConcurrentSkipListMap<>();
+
+    private Backup(Store store, String folder) {
+        this.store = store;
+        this.folder = folder;
+    }
+
+    /// Adds a backup to the store. One that fails is deleted.
+    public static Made take(Servers servers, Store store, Progress progress) throws IOException {
+        // This also finds a wrong bucket or key before the nodes are put to work.
+        if (StoredBackup.at(store, "").exists()) {
+            throw new Trouble(
+                    Trouble.Kind.USAGE,
+                    store.address("") + " is a backup itself",
+                    "name the folder above it");
+        }
+        try (Cut cut = Cut.take(servers, false, progress)) {
+            var backup = new Backup(store, Catalog.folderAt(Instant.now()));
+            try {
+                return backup.write(cut, progress);
+            } catch (IOException e) {
+                backup.discard(progress);
+                throw e;
+            }
+        }
+    }
+
+    private Made write(Cut cut, Progress progress) throws IOException {
+        var phase = progress.begin("backing up", cut.keys());
+        Map<Snapshot, Manifest.ShardFile> files = new LinkedHashMap<>();
+        for (Snapshot snapshot : cut.snapshots()) {
+            Shard shard = snapshot.shard();
+            files.put(
+                    snapshot,
+                    new Manifest.ShardFile(
+                            "shard-" + files.size() + ".rdb",
+                            shard.slots().toString(),
+                            shard.address().toString(),
+                            snapshot.offset()));
+        }
+        put(
+                StoredBackup.MANIFEST,
+                new Manifest(Manifest.FORMAT, List.copyOf(files.values())).toBytes());
+        List<Long> keys =
+                Parallel.map(
+                        List.copyOf(files.entrySet()),
+                        files.size(),
+                        each ->
+                                file(
+                                        each.getValue().file(),
+                                        out -> each.getKey().copy(out, phase)));
+        var lines = new StringBuilder();
+        sums.forEach((name, sum) -> lines.append(sum).append("  ").append(name).append('\n'));
+        put(StoredBackup.SUMS, lines.toString().getBytes(UTF_8));
+        return new Made(
+                StoredBackup.at(store, folder), keys.stream().mapToLong(Long::longValue).sum());
+    }
+
+    private void put(String name, byte[] content) throws IOException {
+        file(
+                name,
+                out -> {
+                    out.accept(content, 0, content.length);
+                    return name;
+                });
+    }
+
+    private <T> T file(String name, Parallel.Task<BlockInput.Tap, T> writer) throws IOException {
+        MessageDigest sum = Digests.sha256();
+        try (Store.Upload upload = store.write(folder + name)) {
+            T result =
+                    writer.run((bytes, index, count) -> {
+                        sum.update(bytes, index, count);
+                        upload.write(bytes, index, count);
+                    });
+            upload.commit();
+            sums.put(name, HexFormat.of().formatHex(sum.digest()));
+            return result;
+        }
+    }
+
+    private void discard(Progress progress) {
+        if (sums.isEmpty()) {
+            return;
+        }
+        try {
+            StoredBackup.at(store, folder).delete();
+        } catch (IOException e) {
+            progress.note(
+                    "warning: the unfinished backup "
+                            + store.address(folder)
+                            + " is left behind: "
+                            + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup;
+
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Trouble;
+import dev.dunlin.backup.store.Store;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// The backups in a store. Each is a folder that is named after its time in UTC; everything else there is ignored.
+public final class Catalog {
+    private static final DateTimeFormatter FOLDER =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z/'", Locale.ROOT)
+                    .withZone(ZoneOffset.UTC);
+    private static final int LISTINGS_AT_ONCE = 8;
+
+    private final Store store;
+
+    public Catalog(Store store) {
+        this.store = store;
+    }
+
+    static String folderAt(Instant time) {
+        return FOLDER.format(time);
+    }
+
+    private static Optional<Instant> timeOf(String folder) {
+        try {
+            return Optional.of(FOLDER.parse(folder, Instant::from));
+        } catch (DateTimeParseException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// {@return all backups, the oldest first}
+    public List<StoredBackup> all() throws IOException {
+        List<String> folders =
+                store.list("").keySet().stream().filter(name -> timeOf(name).isPresent()).toList();
+        return Parallel.map(folders, LISTINGS_AT_ONCE, folder -> StoredBackup.at(store, folder))
+                .stream()
+                .filter(StoredBackup::exists)
+                .toList();
+    }
+
+    /// {@return the backup that the store's place is, or else the newest in it} An older one is never taken without being named.
+    public StoredBackup chosen() throws IOException {
+        StoredBackup itself = StoredBackup.at(store, "");
+        if (itself.exists()) {
+            return itself;
+        }
+        List<StoredBackup> all = all();
+        if (all.isEmpty()) {
+            throw new Trouble(
+                    Trouble.Kind.NOT_FOUND,
+                    "there is no backup in " + store.address(""),
+                    "check the place; for the files of a server, use clusterctl import");
+        }
+        Optional<StoredBackup> complete =
+                all.reversed().stream().filter(StoredBackup::isComplete).findFirst();
+        if (!all.getLast().isComplete() && complete.isPresent()) {
+            throw new Trouble(
+                    Trouble.Kind.DAMAGED,
+                    "the newest backup, "
+                            + all.getLast().address()
+                            + ", is incomplete: it was cut short or is still being written",
+                    "name the newest complete one: " + complete.get().address());
+        }
+        return all.getLast();
+    }
+
+    /// Deletes the backups before `latest` that `retention` does not keep. {@return their names}
+    public List<String> prune(Retention retention, StoredBackup latest) throws IOException {
+        List<String> deleted = new ArrayList<>();
+        int newer = 0;
+        for (StoredBackup backup : all().reversed()) {
+            Duration age =
+                    Duration.between(
+                            timeOf(backup.name() + "/").orElseThrow(),
+                            timeOf(latest.name() + "/").orElseThrow());
+            // A backup from a clock that was ahead must not push out the one that was just made.
+            if (age.isNegative()) {
+                continue;
+            }
+            if (!retention.keeps(backup.isComplete(), newer, age)) {
+                backup.delete();
+                deleted.add(backup.name());
+            }
+            newer += backup.isComplete() ? 1 : 0;
+        }
+        return deleted;
+    }
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.util.List;
+
+/// The content of `manifest.json`. Fields may be added; any other change needs a new `format`.
+record Manifest(int format, List<ShardFile> shards) {
+    static final int FORMAT = 1;
+    private static final ObjectMapper JSON =
+            new ObjectMapper()
+                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+
+    /// @param slots those that the shard owned, such as `0-5460`
+    /// @param source the address of its primary
+    /// @param offset of its replication stream
+    record ShardFile(String file, String slots, String source, long offset) {}
+
+    /// @throws IOException when it is not a manifest of this format
+    static Manifest parse(byte[] bytes) throws IOException {
+        int format = JSON.readTree(bytes).path("format").asInt();
+        if (format != FORMAT) {
+            throw new IOException(
+                    "it has format " + format + ", and this clusterctl reads format " + FORMAT);
+        }
+        return JSON.readValue(bytes, Manifest.class);
+    }
+
+    byte[] toBytes() throws IOException {
+        return (JSON.writerWithDefaultPrettyPrinter().writeValueAsString(this) + "\n")
+                .getBytes(UTF_8);
+    }
+}

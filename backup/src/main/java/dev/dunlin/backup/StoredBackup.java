@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dunlin.backup.load.Input;
+import dev.dunlin.backup.load.Replay;
+import dev.dunlin.backup.run.BlockInput;
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.Trouble;
+import dev.dunlin.backup.store.Digests;
+import dev.dunlin.backup.store.Store;
+import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.node.persistence.rdb.RdbFormatException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/// One backup in a store.
+///
+/// ```
+/// manifest.json   which file has which slots; written first
+/// shard-0.rdb     a plain RDB file for each shard
+/// SHA256SUMS      as sha256sum writes it; written last and deleted first, so it marks a complete backup
+/// ```
+public final class StoredBackup {
+    static final String MANIFEST = "manifest.json";
+    static final String SUMS = "SHA256SUMS";
+    private static final Predicate<String> SHARD_FILE =
+            Pattern.compile("shard-\\d+\\.rdb").asMatchPredicate();
+    private static final Pattern SUM_LINE = Pattern.compile("([0-9a-f]{64}) [ *](\\S+)");
+    private static final int TEXT_BYTES_MAX = 8 << 20;
+    private static final int FILES_AT_ONCE = 8;
+
+    private final Store store;
+    private final String folder;
+    private final Map<String, Long> files;
+
+    private StoredBackup(Store store, String folder, Map<String, Long> files) {
+        this.store = store;
+        this.folder = folder;
+        this.files = files;
+    }
+
+    static StoredBackup at(Store store, String folder) throws IOException {
+        return new StoredBackup(store, folder, store.list(folder));
+    }
+
+    boolean exists() {
+        return files.containsKey(MANIFEST) || shards() > 0;
+    }
+
+    public String address() {
+        return store.address(folder);
+    }
+
+    public String name() {
+        return address().substring(address().lastIndexOf('/') + 1);
+    }
+
+    /// {@return whether it was written to its end} Only [#verify] tells whether it is still intact.
+    public boolean isComplete() {
+        return files.containsKey(SUMS);
+    }
+
+    public long shards() {
+        return files.keySet().stream().filter(SHARD_FILE).count();
+    }
+
+    public long bytes() {
+        return files.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /// Leaves files alone that somebody else has put there.
+    void delete() throws IOException {
+        store.delete(folder, SUMS::equals);
+        store.delete(folder, SHARD_FILE.or(MANIFEST::equals));
+    }
+
+    /// {@return the shards, each of which compares its checksum whenever it is read}
+    public List<Input> inputs() throws IOException {
+        return List.copyOf(shardInputs());
+    }
+
+    /// Reads all files, and throws unless their checksums are right.
+    public void verify(Progress progress) throws IOException {
+        var phase = progress.begin("checking", bytes());
+        Parallel.map(shardInputs(), FILES_AT_ONCE, shard -> shard.checked(phase, _ -> 0L));
+    }
+
+    private List<ShardInput> shardInputs() throws IOException {
+        Map<String, String> sums = new HashMap<>();
+        SUM_LINE.matcher(new String(text(SUMS), UTF_8))
+                .results()
+                .forEach(line -> sums.put(line.group(2), line.group(1)));
+        byte[] manifest = text(MANIFEST);
+        requireSum(MANIFEST, Digests.sha256().digest(manifest), sums);
+        List<ShardInput> inputs = new ArrayList<>();
+        try {
+            for (var shard : Manifest.parse(manifest).shards()) {
+                inputs.add(new ShardInput(shard.file(), SlotSet.parse(shard.slots()), sums));
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            throw damaged(MANIFEST, "cannot be read: " + e.getMessage());
+        }
+        for (ShardInput input : inputs) {
+            requireFile(input.file);
+        }
+        return inputs;
+    }
+
+    private byte[] text(String file) throws IOException {
+        requireFile(file);
+        try (InputStream in = store.read(folder + file)) {
+            return in.readNBytes(TEXT_BYTES_MAX);
+        }
+    }
+
+    private void requireFile(String file) throws Trouble {
+        if (!files.containsKey(file)) {
+            throw damaged(file, "is missing");
+        }
+    }
+
+    private void requireSum(String file, byte[] found, Map<String, String> sums) throws Trouble {
+        if (!HexFormat.of().formatHex(found).equals(sums.get(file))) {
+            throw damaged(file, "does not have the checksum that " + SUMS + " names");
+        }
+    }
+
+    private Trouble damaged(String file, String why) {
+        return new Trouble(
+                Trouble.Kind.DAMAGED,
+                "the backup "
+                        + address()
+                        + (isComplete() ? " is damaged: " : " is incomplete: ")
+                        + file
+                        + " "
+                        + why,
+                "name another one as PLACE/NAME; clusterctl backup PLACE --list shows all");
+    }
+
+    private final class ShardInput implements Input {
+        private final String file;
+        private final SlotSet slots;
+        private final Map<String, String> sums;
+
+        ShardInput(String file, SlotSet slots, Map<String, String> sums) {
+            this.file = file;
+            this.slots = slots;
+            this.sums = sums;
+        }
+
+        @Override
+        public String name() {
+            return store.address(folder + file);
+        }
+
+        @Override
+        public long bytes() {
+            return files.getOrDefault(file, 0L);
+        }
+
+        @Override
+        public SlotSet slots() {
+            return slots;
+        }
+
+        @Override
+        public void read(Replay replay, Progress.Phase phase) throws IOException {
+            checked(phase, in -> replay.snapshot(in, bytes(), false));
+        }
+
+        long checked(Progress.Phase phase, Parallel.Task<InputStream, Long> reader)
+                throws IOException {
+            MessageDigest sum = Digests.sha256();
+            try (InputStream in =
+                    BlockInput.tapped(
+                            store.read(folder + file),
+                            (bytes, index, count) -> {
+                                sum.update(bytes, index, count);
+                                phase.addBytes(count);
+                            })) {
+                try {
+                    reader.run(in);
+                } catch (RdbFormatException e) {
+                    throw damaged(file, "cannot be read " + e.getMessage());
+                } catch (Trouble e) {
+                    // Damage can look like a database or a type that the target lacks.
+                    if (e.kind() == Trouble.Kind.PRECONDITION) {
+                        finish(in, sum);
+                    }
+                    throw e;
+                }
+                finish(in, sum);
+                return bytes();
+            }
+        }
+
+        private void finish(InputStream in, MessageDigest sum) throws IOException {
+            in.transferTo(OutputStream.nullOutputStream());
+            requireSum(file, sum.digest(), sums);
+        }
+    }
+}

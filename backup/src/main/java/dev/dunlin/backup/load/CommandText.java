@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.List;
+import java.util.Locale;
+
+/// Reads the words of commands.
+final class CommandText {
+    private static final int SHOWN_BYTES_MAX = 80;
+
+    private CommandText() {}
+
+    static String name(List<byte[]> command) {
+        return word(command, 0);
+    }
+
+    /// {@return a name, option or number in upper case; empty when the command is shorter}
+    static String word(List<byte[]> command, int index) {
+        return index < command.size() ? start(command.get(index)).toUpperCase(Locale.ROOT) : "";
+    }
+
+    /// {@return a key as a message may show it}
+    static String shown(byte[] key) {
+        return '"'
+                + start(key).replaceAll("[^ -~]", "?")
+                + (key.length > SHOWN_BYTES_MAX ? "...\"" : "\"");
+    }
+
+    /// {@return the name and the first argument, for a message}
+    static String shown(List<byte[]> command) {
+        return name(command) + (command.size() > 1 ? " " + shown(command.get(1)) : "");
+    }
+
+    private static String start(byte[] word) {
+        return new String(word, 0, Math.min(word.length, SHOWN_BYTES_MAX), ISO_8859_1);
+    }
+}

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.Resources;
+import dev.dunlin.backup.run.Trouble;
+import dev.dunlin.backup.server.Cut;
+import dev.dunlin.backup.server.Info;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.server.Shard;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+
+/// Imports from a running server or cluster, to which it looks like one more replica of each primary.
+///
+/// Thread: the caller's, which watches those of the [ServerInput]s.
+public final class LiveImport {
+    private static final Duration LOOK_PERIOD = Duration.ofMillis(20);
+    private static final Duration ROUND_PERIOD = Duration.ofMillis(200);
+    private static final Duration IN_SYNC_DELAY_MAX = Duration.ofSeconds(1);
+    private static final Duration STALL_MAX = Duration.ofMinutes(3);
+
+    @FunctionalInterface
+    private interface Endless {
+        void run() throws IOException;
+    }
+
+    private final Servers source;
+    private final Load load;
+    private final Path scratch;
+    private final Progress progress;
+    private final List<Future<?>> running = new CopyOnWriteArrayList<>();
+
+    /// @param scratch the folder for temporary files
+    public LiveImport(Servers source, Load load, Path scratch, Progress progress) {
+        this.source = source;
+        this.load = load;
+        this.scratch = scratch;
+        this.progress = progress;
+    }
+
+    /// Copies the data as it is now.
+    public Tally copy() throws IOException {
+        requireApart(load.target());
+        try (var open = new Resources()) {
+            List<ServerInput> inputs;
+            try (Cut cut = Cut.take(source, false, progress)) {
+                inputs = download(cut, open, _ -> {});
+            }
+            return load.run(inputs);
+        }
+    }
+
+    /// Copies the data, and then all writes until `end` is due.
+    public Tally follow(Switch end) throws IOException {
+        Target target = load.target();
+        requireApart(target);
+        Pass pass;
+        try (var open = new Resources();
+                Cut cut = Cut.take(source, true, progress);
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            try {
+                List<ServerInput> inputs =
+                        download(
+                                cut,
+                                open,
+                                input -> {
+                                    start(threads, input::receiveWrites);
+                                    start(threads, input::acknowledge);
+                                });
+                Pass trial = load.check(target, inputs);
+                pause(Duration.ZERO);
+                pass = load.prepare(trial, true);
+                var phase = load.begin("writing", inputs);
+                inputs.forEach(input -> start(threads, () -> input.follow(pass, phase)));
+                while (!inputs.stream().allMatch(ServerInput::isLoaded)) {
+                    pause(LOOK_PERIOD);
+                }
+                keepUp(inputs, pass.tally(), end);
+            } finally {
+                threads.shutdownNow();
+            }
+        }
+        load.confirm(pass);
+        progress.note("the target has every write up to now: clients can switch now");
+        load.releaseTimes(pass);
+        return pass.tally();
+    }
+
+    private void requireApart(Target target) throws IOException {
+        for (Shard shard : source.patiently(progress, source::shards)) {
+            Info info = source.info(shard);
+            for (Shard other : target.shards()) {
+                // A replica has the replication id of its primary.
+                if (target.servers()
+                        .info(other)
+                        .text("master_replid")
+                        .equals(info.text("master_replid"))) {
+                    throw new Trouble(
+                            Trouble.Kind.USAGE,
+                            "the source " + shard.address() + " belongs to the target",
+                            "--from names the old server, and --seed the new one");
+                }
+            }
+        }
+    }
+
+    private List<ServerInput> download(Cut cut, Resources open, Consumer<ServerInput> then)
+            throws IOException {
+        var phase = progress.begin("fetching", cut.keys());
+        return Parallel.map(
+                cut.snapshots(),
+                cut.snapshots().size(),
+                snapshot -> {
+                    var input = new ServerInput(snapshot, scratch, open);
+                    input.download(phase);
+                    then.accept(input);
+                    return input;
+                });
+    }
+
+    private void keepUp(List<ServerInput> inputs, Tally tally, Switch end) throws IOException {
+        progress.begin("catching up", 0);
+        Duration delay;
+        do {
+            delay = catchUp(inputs);
+        } while (delay.compareTo(IN_SYNC_DELAY_MAX) > 0);
+        progress.begin("following", 0);
+        end.allow();
+        progress.note(
+                "in sync; to switch, stop the writers of the source, then press Ctrl-C or send SIGTERM");
+        long commands = tally.commands().sum();
+        long writtenNs = System.nanoTime();
+        while (!end.isDue(since(writtenNs))) {
+            pause(ROUND_PERIOD);
+            delay = catchUp(inputs);
+            if (tally.commands().sum() != commands) {
+                commands = tally.commands().sum();
+                writtenNs = System.nanoTime();
+            }
+            progress.detail(
+                    commands
+                            + " writes, the last "
+                            + since(writtenNs).toSeconds()
+                            + " s ago; "
+                            + delay.toMillis()
+                            + " ms behind");
+        }
+        catchUp(inputs);
+        commands = tally.commands().sum();
+        pause(ROUND_PERIOD);
+        catchUp(inputs);
+        if (tally.commands().sum() != commands) {
+            progress.note(
+                    "warning: the source is still changing, through clients or keys that expire; later writes are not copied");
+        }
+    }
+
+    /// Waits until the target has all that the source has now. {@return how long that took}
+    private Duration catchUp(List<ServerInput> inputs) throws IOException {
+        Map<ServerInput, Long> goals = new LinkedHashMap<>();
+        for (ServerInput input : inputs) {
+            goals.put(input, source.info(input.shard()).offset());
+        }
+        source.requireUnchanged(inputs.stream().map(ServerInput::shard).toList());
+        long beganNs = System.nanoTime();
+        long movedNs = beganNs;
+        long before = 0;
+        while (true) {
+            long behind =
+                    goals.entrySet().stream()
+                            .mapToLong(
+                                    goal -> Math.max(0, goal.getValue() - goal.getKey().applied()))
+                            .sum();
+            if (behind == 0) {
+                return since(beganNs);
+            }
+            if (behind != before) {
+                before = behind;
+                movedNs = System.nanoTime();
+            }
+            if (since(movedNs).compareTo(STALL_MAX) > 0) {
+                throw new Trouble(
+                        Trouble.Kind.FAILED,
+                        "the writes of the source have stopped arriving",
+                        "see the log of the source");
+            }
+            if (since(beganNs).compareTo(IN_SYNC_DELAY_MAX) > 0) {
+                progress.detail("more than " + since(beganNs).toSeconds() + " s behind");
+            }
+            pause(LOOK_PERIOD);
+        }
+    }
+
+    private void start(ExecutorService threads, Endless work) {
+        running.add(
+                threads.submit(() -> {
+                    work.run();
+                    return work;
+                }));
+    }
+
+    /// Waits, and throws what has ended one of the threads.
+    private void pause(Duration time) throws IOException {
+        Parallel.pause(time);
+        for (Future<?> task : running) {
+            if (task.isDone()) {
+                Parallel.result(task);
+            }
+        }
+    }
+
+    private static Duration since(long ns) {
+        return Duration.ofNanos(System.nanoTime() - ns);
+    }
+}

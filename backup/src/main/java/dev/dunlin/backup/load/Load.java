@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.Trouble;
+import dev.dunlin.backup.server.Info;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.clusterbus.model.SlotSet;
+import java.io.IOException;
+import java.util.List;
+
+/// One restore or import: checks everything, then changes the target.
+///
+/// Thread: the caller's, which waits for those of the inputs.
+public final class Load {
+    private static final int INPUTS_AT_ONCE = 8;
+
+    /// What has become of the target.
+    public enum State {
+        UNCHANGED,
+        PARTIAL,
+        /// It has a part of the data, with [HeldTimes].
+        PARTIAL_TIMES_HELD,
+        /// It has all data, but not all expiry times are right yet.
+        TIMES_HELD,
+        COMPLETE
+    }
+
+    private final Servers servers;
+    private final LoadOptions options;
+    private final Progress progress;
+    private State state = State.UNCHANGED;
+    private long evictedBefore;
+
+    public Load(Servers servers, LoadOptions options, Progress progress) {
+        this.servers = servers;
+        this.options = options;
+        this.progress = progress;
+    }
+
+    public State state() {
+        return state;
+    }
+
+    /// {@return what was written, or would be in a dry run}
+    public Tally run(List<? extends Input> inputs) throws IOException {
+        Pass trial = check(target(), inputs);
+        if (options.dryRun()) {
+            return trial.tally();
+        }
+        Pass pass = prepare(trial, trial.tally().commands().sum() > 0);
+        var phase = begin("writing", inputs);
+        Parallel.map(
+                inputs,
+                INPUTS_AT_ONCE,
+                input -> {
+                    try (var out = new Pipelines(pass.target())) {
+                        input.read(new Replay(pass, input, out), phase);
+                        out.drain();
+                    }
+                    return input;
+                });
+        confirm(pass);
+        releaseTimes(pass);
+        return pass.tally();
+    }
+
+    /// {@return the target, once it is at rest} Throws if it must be empty and is not.
+    Target target() throws IOException {
+        Target target = servers.patiently(progress, () -> new Target(servers));
+        long keys = target.sum(Info::keys);
+        if (keys > 0 && options.existing() == LoadOptions.Existing.REFUSE) {
+            throw new Trouble(
+                    Trouble.Kind.PRECONDITION,
+                    "the target is not empty: it has " + keys + (keys == 1 ? " key" : " keys"),
+                    "--flush deletes them first; --merge keeps them, and replaces those of the same name");
+        }
+        return target;
+    }
+
+    Progress.Phase begin(String name, List<? extends Input> inputs) {
+        return progress.begin(name, inputs.stream().mapToLong(Input::bytes).sum());
+    }
+
+    /// Reads all inputs to their end without writing.
+    Pass check(Target target, List<? extends Input> inputs) throws IOException {
+        var trial =
+                new Pass(
+                        target,
+                        options,
+                        inputs.size() == 1 && options.existing() != LoadOptions.Existing.MERGE,
+                        null,
+                        new Tally());
+        var phase = begin("checking", inputs);
+        List<SlotSet> slots =
+                Parallel.map(
+                        inputs,
+                        INPUTS_AT_ONCE,
+                        input -> {
+                            var survey = new Survey(target);
+                            input.read(new Replay(trial, input, survey), phase);
+                            return survey.slots();
+                        });
+        for (int i = 0; i < slots.size(); i++) {
+            for (int j = 0; j < i; j++) {
+                // Nothing tells whose value is newer, and the DEL of a slot's old owner would
+                // delete the key of its new one.
+                if (slots.get(i).intersects(slots.get(j))) {
+                    throw new Trouble(
+                            Trouble.Kind.PRECONDITION,
+                            inputs.get(j).name()
+                                    + " and "
+                                    + inputs.get(i).name()
+                                    + " both write to slot "
+                                    + slots.get(i).intersect(slots.get(j)).next(0),
+                            "name one file for each shard, saved or rewritten after slots last moved; import unrelated servers one by one with --merge");
+                }
+            }
+        }
+        return trial;
+    }
+
+    /// Makes the target ready to be written to. It is looked at again, because the check may have taken long.
+    Pass prepare(Pass trial, boolean withLog) throws IOException {
+        Target target = target();
+        if (withLog) {
+            TimeRelease.check(target);
+        }
+        evictedBefore = evicted(target);
+        boolean flush = options.existing() == LoadOptions.Existing.FLUSH;
+        long doomed = flush ? target.sum(Info::keys) : 0;
+        if (doomed > 0) {
+            options.approveFlush().accept(doomed);
+        }
+        state = withLog ? State.PARTIAL_TIMES_HELD : State.PARTIAL;
+        if (flush) {
+            target.flush();
+        }
+        return new Pass(
+                target, options, trial.alone(), withLog ? new HeldTimes() : null, new Tally());
+    }
+
+    /// Throws if the target may have lost what it has acknowledged.
+    void confirm(Pass pass) throws IOException {
+        servers.requireUnchanged(pass.target().shards());
+        long evicted = evicted(pass.target()) - evictedBefore;
+        if (evicted > 0) {
+            throw new Trouble(
+                    Trouble.Kind.FAILED,
+                    "the target has evicted " + evicted + " keys to make room",
+                    "raise maxmemory, or add shards");
+        }
+        state = State.TIMES_HELD;
+    }
+
+    void releaseTimes(Pass pass) throws IOException {
+        if (pass.held() != null && pass.held().holdsAny()) {
+            TimeRelease.run(servers, pass.held().holdsFields(), progress);
+        }
+        state = State.COMPLETE;
+    }
+
+    /// Does the last step of an import that has failed or was killed.
+    public void releaseTimes() throws IOException {
+        boolean fields =
+                servers.patiently(progress, () -> new Target(servers)).hasCommand("HPEXPIRETIME");
+        state = State.TIMES_HELD;
+        TimeRelease.run(servers, fields, progress);
+        state = State.COMPLETE;
+    }
+
+    private static long evicted(Target target) throws IOException {
+        return target.sum(info -> info.number("evicted_keys"));
+    }
+}

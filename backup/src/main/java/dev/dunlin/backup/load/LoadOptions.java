@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// What the user has chosen for a restore or an import.
+///
+/// @param database the only database to take, which becomes database 0; null for all
+/// @param skipModules whether values and commands of modules that Dunlin lacks are left out instead of refused
+/// @param approveFlush is told how many keys are about to be deleted, and throws to prevent it
+public record LoadOptions(
+        Existing existing,
+        @Nullable Integer database,
+        boolean skipModules,
+        boolean dryRun,
+        LongConsumer approveFlush) {
+    /// What to do when the target has keys.
+    public enum Existing {
+        REFUSE,
+        MERGE,
+        FLUSH
+    }
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What all inputs share while they are checked, or while they are written.
+///
+/// @param alone whether everything in the target comes from one input, whose FLUSHALL may then empty it
+/// @param held null when no log of writes follows the snapshots
+record Pass(
+        Target target, LoadOptions options, boolean alone, @Nullable HeldTimes held, Tally tally) {
+    static final int LEFT_OUT = -1;
+
+    /// {@return the target's database for one of the source, or [#LEFT_OUT]}
+    int database(int ofSource) {
+        Integer only = options.database();
+        if (only == null) {
+            return ofSource;
+        }
+        return only == ofSource ? 0 : LEFT_OUT;
+    }
+
+    /// {@return the command as the target must get it}
+    List<byte[]> timed(List<byte[]> command) {
+        return held == null ? command : held.hold(command, System.currentTimeMillis());
+    }
+}

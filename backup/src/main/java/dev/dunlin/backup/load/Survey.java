@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import dev.dunlin.clusterbus.model.SlotSet;
+import java.io.IOException;
+import java.util.List;
+
+/// The output of a trial run. It writes nothing, and throws where it can tell that the target would refuse.
+///
+/// Thread: that of its input.
+final class Survey implements Output {
+    private final Target target;
+    private final SlotSet.Builder slots = SlotSet.builder();
+
+    Survey(Target target) {
+        this.target = target;
+    }
+
+    /// {@return the slots that would have been written to}
+    SlotSet slots() {
+        return slots.build();
+    }
+
+    @Override
+    public void send(int database, int slot, List<byte[]> command) throws IOException {
+        slots.add(slot);
+        sendToAll(database, command);
+    }
+
+    @Override
+    public void sendToAll(int database, List<byte[]> command) throws IOException {
+        target.requireDatabase(database);
+        target.requireCommand(CommandText.name(command));
+    }
+}

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import java.util.concurrent.atomic.LongAdder;
+
+/// What a restore or an import has read.
+///
+/// @param keys of snapshots, without those that were left out
+/// @param commands of append-only files and running servers
+/// @param expired keys that were left out because their time had passed
+/// @param skipped keys and commands that the options leave out
+public record Tally(LongAdder keys, LongAdder commands, LongAdder expired, LongAdder skipped) {
+    Tally() {
+        this(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder());
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.run;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/// A temporary file that has no name, so that nothing is left of it however the process ends.
+///
+/// Thread: any.
+public final class ScratchFile implements Closeable {
+    private final Path folder;
+    private final FileChannel file;
+
+    public ScratchFile(Path folder) throws IOException {
+        this.folder = folder;
+        try {
+            file =
+                    FileChannel.open(
+                            Files.createTempFile(folder, "dunlin-", ".tmp"),
+                            StandardOpenOption.READ,
+                            StandardOpenOption.WRITE,
+                            StandardOpenOption.DELETE_ON_CLOSE);
+        } catch (IOException e) {
+            throw unwritable(folder, e);
+        }
+    }
+
+    private static Trouble unwritable(Path folder, IOException cause) {
+        return new Trouble(
+                Trouble.Kind.FAILED,
+                "cannot write a temporary file in " + folder + ": " + cause,
+                "set TMPDIR to a folder with room");
+    }
+
+    public void write(long position, byte[] bytes, int index, int count) throws IOException {
+        var rest = ByteBuffer.wrap(bytes, index, count).slice();
+        try {
+            while (rest.hasRemaining()) {
+                file.write(rest, position + rest.position());
+            }
+        } catch (IOException e) {
+            throw unwritable(folder, e);
+        }
+    }
+
+    /// {@return the bytes from one position up to another}
+    public InputStream read(long from, long to) {
+        return BlockInput.of(file, from, to);
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

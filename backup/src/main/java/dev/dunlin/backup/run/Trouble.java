@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.run;
+
+import java.io.IOException;
+
+/// Why a backup, restore or import cannot go on, and what its user can do about it.
+public final class Trouble extends IOException {
+    /// What a script needs to tell apart.
+    public enum Kind {
+        FAILED,
+        USAGE,
+        NOT_FOUND,
+        /// The servers are not in a state for this.
+        PRECONDITION,
+        /// Nodes or slots are missing or changing, so waiting may help.
+        UNSETTLED,
+        /// A backup or a file is damaged or incomplete.
+        DAMAGED,
+        DENIED
+    }
+
+    private final Kind kind;
+    private final String next;
+
+    public Trouble(Kind kind, String what, String next) {
+        super(what);
+        this.kind = kind;
+        this.next = next;
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    /// {@return the next step}
+    public String next() {
+        return next;
+    }
+}

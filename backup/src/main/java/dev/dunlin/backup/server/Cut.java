@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.server;
+
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.Resources;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+
+/// Snapshots of all shards that fit together: each key belongs to exactly one of them.
+///
+/// A slot that moved between the beginnings of two snapshots could be missing from both. So all begin together, and count only if the
+/// owners before and after are the same. What moves later does not change a snapshot.
+public final class Cut implements Closeable {
+    private final Resources links = new Resources();
+    private List<Snapshot> snapshots = List.of();
+
+    private Cut() {}
+
+    /// @param withWrites whether the writes after each snapshot are wanted too
+    public static Cut take(Servers servers, boolean withWrites, Progress progress)
+            throws IOException {
+        progress.begin("asking for snapshots", 0);
+        return servers.patiently(
+                progress,
+                () -> {
+                    var cut = new Cut();
+                    try {
+                        List<Shard> shards = servers.shards();
+                        cut.snapshots =
+                                Parallel.map(
+                                        shards,
+                                        shards.size(),
+                                        shard ->
+                                                new Snapshot(
+                                                        shard,
+                                                        cut.links.add(
+                                                                servers.connect(shard.address())),
+                                                        withWrites));
+                        servers.requireUnchanged(shards);
+                        return cut;
+                    } catch (IOException e) {
+                        cut.close();
+                        throw e;
+                    }
+                });
+    }
+
+    public List<Snapshot> snapshots() {
+        return snapshots;
+    }
+
+    /// {@return about how many keys all snapshots have}
+    public long keys() {
+        return snapshots.stream().mapToLong(Snapshot::keys).sum();
+    }
+
+    @Override
+    public void close() throws IOException {
+        links.close();
+    }
+}

@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.Trouble;
+import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.nodeclient.ClusterNodesParser;
+import dev.dunlin.controlplane.secrets.NodeLogin;
+import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.HostPort;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/// A cluster or a single server, and the way into it.
+///
+/// Thread: any. Questions share one connection to each server, and are asked one at a time.
+public final class Servers implements Closeable {
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
+
+    /// Something that needs a cluster at rest.
+    @FunctionalInterface
+    public interface Attempt<T> {
+        T run() throws IOException;
+    }
+
+    private final List<HostPort> seeds = new ArrayList<>();
+    private final String user;
+    private final List<String> passwords;
+    private final @Nullable SSLContext tls;
+    private final Duration patience;
+    private final Map<HostPort, Link> links = new HashMap<>();
+
+    /// @param seeds `HOST:PORT` of at least one node; the first that answers counts
+    /// @param patience how long to wait for nodes that are down and slots that move
+    public Servers(List<String> seeds, NodeLogin login, Duration patience) throws IOException {
+        for (String text : seeds) {
+            HostPort seed = HostPort.parse(text);
+            if (seed == null) {
+                throw new Trouble(
+                        Trouble.Kind.USAGE,
+                        "the address of a server must be HOST:PORT",
+                        "write it like 127.0.0.1:6379");
+            }
+            this.seeds.add(seed);
+        }
+        this.user = login.user();
+        this.passwords = login.passwords().all();
+        this.tls = login.tls() == null ? null : login.tls().load().context();
+        this.patience = patience;
+    }
+
+    /// {@return a new connection, which the caller closes}
+    public Link connect(HostPort address) throws IOException {
+        var link = new Link(address, tls);
+        try {
+            logIn(link);
+            return link;
+        } catch (IOException e) {
+            link.close();
+            throw e;
+        }
+    }
+
+    private void logIn(Link link) throws IOException {
+        Object reply = "";
+        for (String password : passwords) {
+            reply =
+                    link.attempt(
+                            "AUTH",
+                            user.isEmpty() ? List.of() : user.getBytes(UTF_8),
+                            password.getBytes(UTF_8));
+            if (!(reply instanceof Link.Refusal)) {
+                return;
+            }
+        }
+        // Any other error may mean that the server needs no password. The next command shows that.
+        if (reply instanceof Link.Refusal refusal && refusal.text().startsWith("WRONGPASS")) {
+            throw link.trouble("the password", refusal);
+        }
+    }
+
+    /// {@return what `question` finds out on the shared connection}
+    public synchronized <T> T ask(HostPort address, Parallel.Task<Link, T> question)
+            throws IOException {
+        Link old = links.remove(address);
+        Link link = old != null && old.isAlive() ? old : connect(address);
+        try {
+            T answer = question.run(link);
+            links.put(address, link);
+            return answer;
+        } catch (IOException e) {
+            link.close();
+            throw e;
+        }
+    }
+
+    public Info info(Shard shard) throws IOException {
+        return ask(shard.address(), Link::info);
+    }
+
+    /// {@return the shards in the order of their slots}
+    ///
+    /// @throws Trouble unless each slot has exactly one owner, who has all of its keys
+    public List<Shard> shards() throws IOException {
+        HostPort seed = seed();
+        Info info = ask(seed, Link::info);
+        if (!info.text("sentinel_masters").isEmpty()) {
+            throw new Trouble(
+                    Trouble.Kind.USAGE,
+                    seed + " is a Sentinel, which has no data",
+                    "name the primary; SENTINEL GET-MASTER-ADDR-BY-NAME tells its address");
+        }
+        if (info.number("cluster_enabled") == 0) {
+            return List.of(shard(seed, info, SlotSet.ALL));
+        }
+        List<Shard> shards = new ArrayList<>();
+        SlotSet covered = SlotSet.EMPTY;
+        for (ClusterNode node : ask(seed, Servers::nodes)) {
+            if (!node.isPrimary() || node.slots().isEmpty()) {
+                continue;
+            }
+            // The seed's address may be that of a service, behind which all nodes take turns.
+            HostPort address = node.address() == null ? seed : node.address();
+            Shard shard =
+                    ask(address, link -> shard(address, link.info(), ownSlots(address, link)));
+            if (shard.slots().isEmpty() || covered.intersects(shard.slots())) {
+                throw unsettled("the nodes do not agree on the slots of " + address);
+            }
+            covered = covered.union(shard.slots());
+            shards.add(shard);
+        }
+        if (!covered.equals(SlotSet.ALL)) {
+            throw unsettled(covered.complement().count() + " slots have no owner");
+        }
+        shards.sort(Comparator.comparingInt(shard -> shard.slots().next(0)));
+        return shards;
+    }
+
+    /// Throws unless the cluster still consists of these shards.
+    public void requireUnchanged(List<Shard> before) throws IOException {
+        if (!shards().equals(before)) {
+            throw unsettled(
+                    "slots have moved or a primary was replaced in the cluster of "
+                            + seeds.getFirst());
+        }
+    }
+
+    private HostPort seed() {
+        for (HostPort seed : seeds.subList(0, seeds.size() - 1)) {
+            try {
+                return ask(seed, _ -> seed);
+            } catch (IOException _) {
+                // If none answers, the caller gets the error of the last.
+            }
+        }
+        return seeds.getLast();
+    }
+
+    private static Shard shard(HostPort address, Info info, SlotSet slots) throws Trouble {
+        if (info.number("loading") != 0) {
+            throw unsettled(address + " is loading its data");
+        }
+        return new Shard(address, info.text("run_id"), slots);
+    }
+
+    private static SlotSet ownSlots(HostPort address, Link link) throws IOException {
+        ClusterNode own =
+                nodes(link).stream()
+                        .filter(node -> node.flags().isMyself())
+                        .findAny()
+                        .orElseThrow(link::stranger);
+        if (!own.openSlots().isEmpty()) {
+            throw unsettled(
+                    "slot "
+                            + own.openSlots().getFirst().slot()
+                            + " is being moved key by key at "
+                            + address);
+        }
+        if (!link.call("CLUSTER", "INFO").toString().contains("cluster_state:ok")) {
+            throw unsettled(address + " says that the cluster is down");
+        }
+        return own.slots();
+    }
+
+    private static List<ClusterNode> nodes(Link link) throws IOException {
+        try {
+            return ClusterNodesParser.parse(link.call("CLUSTER", "NODES").toString());
+        } catch (IllegalArgumentException _) {
+            throw link.stranger();
+        }
+    }
+
+    static Trouble unsettled(String what) {
+        return new Trouble(
+                Trouble.Kind.UNSETTLED,
+                what,
+                "try again when clusterctl check finds nothing and no slots move");
+    }
+
+    /// {@return the result of the first attempt that finds the cluster at rest}
+    public <T> T patiently(Progress progress, Attempt<T> attempt) throws IOException {
+        long beganNs = System.nanoTime();
+        for (int tries = 1; ; tries++) {
+            try {
+                return attempt.run();
+            } catch (Trouble e) {
+                if (e.kind() != Trouble.Kind.UNSETTLED
+                        || System.nanoTime() - beganNs >= patience.toNanos()) {
+                    throw e;
+                }
+                if (tries == 1) {
+                    progress.note(
+                            "waiting up to " + patience.toSeconds() + " s: " + e.getMessage());
+                }
+                progress.detail(String.valueOf(e.getMessage()));
+            }
+            close();
+            Parallel.pause(RETRY_PAUSE.multipliedBy(Math.min(tries, 8)));
+        }
+    }
+
+    /// Closes the shared connections.
+    @Override
+    public synchronized void close() {
+        links.values().forEach(Link::close);
+        links.clear();
+    }
+}

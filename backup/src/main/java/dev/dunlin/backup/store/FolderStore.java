@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.store;
+
+import dev.dunlin.backup.run.Trouble;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/// A store in a folder. Only the owner and the group may read its files, because they hold all data.
+public final class FolderStore implements Store {
+    private static final String UNFINISHED = ".part";
+
+    /// Syncing along the way keeps gigabytes of dirty pages from stalling the nodes that share the disk.
+    private static final long SYNC_BYTES = 64 << 20;
+
+    private final Path root;
+
+    public FolderStore(Path root) {
+        this.root = root.toAbsolutePath().normalize();
+    }
+
+    @Override
+    public String address(String path) {
+        return root.resolve(path).toString();
+    }
+
+    @Override
+    public NavigableMap<String, Long> list(String folder) throws IOException {
+        var entries = new TreeMap<String, Long>();
+        if (Files.notExists(root.resolve(folder))) {
+            return entries;
+        }
+        try (var files = Files.newDirectoryStream(root.resolve(folder))) {
+            for (Path file : files) {
+                // Unlike Files.size, this accepts that a running backup has renamed the file
+                // meanwhile.
+                entries.put(
+                        file.getFileName() + (Files.isDirectory(file) ? "/" : ""),
+                        file.toFile().length());
+                requireFew(folder, entries.size());
+            }
+        }
+        return entries;
+    }
+
+    @Override
+    public InputStream read(String path) throws IOException {
+        return Files.newInputStream(root.resolve(path));
+    }
+
+    @Override
+    public Upload write(String path) throws IOException {
+        Path unfinished = root.resolve(path + UNFINISHED);
+        Path folder = Files.createDirectories(Objects.requireNonNull(unfinished.getParent()));
+        FileChannel file =
+                FileChannel.open(
+                        unfinished,
+                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rw-r-----")));
+        return new Upload() {
+            private long unsynced;
+
+            @Override
+            public void write(byte[] bytes, int index, int count) throws IOException {
+                try {
+                    var rest = ByteBuffer.wrap(bytes, index, count);
+                    while (rest.hasRemaining()) {
+                        unsynced += file.write(rest);
+                    }
+                    if (unsynced >= SYNC_BYTES) {
+                        file.force(false);
+                        unsynced = 0;
+                    }
+                } catch (IOException e) {
+                    throw new Trouble(
+                            Trouble.Kind.FAILED,
+                            "cannot write " + address(path) + ": " + e.getMessage(),
+                            "make room there, or take another place");
+                }
+            }
+
+            @Override
+            public void commit() throws IOException {
+                file.force(true);
+                Files.move(unfinished, root.resolve(path));
+                for (Path changed : List.of(folder, root)) {
+                    try (var entries = FileChannel.open(changed)) {
+                        entries.force(true);
+                    }
+                }
+            }
+
+            @Override
+            public void close() throws IOException {
+                file.close();
+                Files.deleteIfExists(unfinished);
+            }
+        };
+    }
+
+    @Override
+    public void delete(String folder, Predicate<String> names) throws IOException {
+        for (String name : list(folder).keySet()) {
+            if (names.test(name.replace(UNFINISHED, ""))) {
+                Files.deleteIfExists(root.resolve(folder + name));
+            }
+        }
+        if (list(folder).isEmpty()) {
+            Files.deleteIfExists(root.resolve(folder));
+        }
+    }
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.store;
+
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.ScratchFile;
+import dev.dunlin.backup.run.Trouble;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/// A store below a prefix of a bucket.
+public final class S3Store implements Store {
+    private static final Pattern URL = Pattern.compile("s3://([\\w.-]+)(?:/+(.*?))?/*");
+
+    private final String bucket;
+    private final String prefix;
+    private final Path scratch;
+    private final S3Client client;
+
+    /// @param url `s3://BUCKET/PREFIX`
+    /// @param endpoint null for that of the variables, or else Amazon's
+    /// @param variables the environment, for credentials and region
+    /// @param scratch the folder for temporary files
+    public S3Store(
+            String url, @Nullable String endpoint, Map<String, String> variables, Path scratch)
+            throws IOException {
+        Matcher parts = URL.matcher(url);
+        if (!parts.matches()) {
+            throw new Trouble(
+                    Trouble.Kind.USAGE,
+                    "the place is neither a folder nor a bucket",
+                    "write it like s3://BUCKET/PREFIX, and name the server with --s3-endpoint");
+        }
+        this.bucket = parts.group(1);
+        this.prefix =
+                parts.group(2) == null || parts.group(2).isEmpty() ? "" : parts.group(2) + "/";
+        this.scratch = scratch;
+        this.client = S3Clients.create(endpoint, variables);
+    }
+
+    String bucket() {
+        return bucket;
+    }
+
+    String key(String path) {
+        return prefix + path;
+    }
+
+    @Override
+    public String address(String path) {
+        return ("s3://" + bucket + "/" + key(path)).replaceFirst("/$", "");
+    }
+
+    @Override
+    public NavigableMap<String, Long> list(String folder) throws IOException {
+        String start = key(folder);
+        return call(
+                "list",
+                folder,
+                s3 -> {
+                    var entries = new TreeMap<String, Long>();
+                    int seen = 0;
+                    for (var page :
+                            s3.listObjectsV2Paginator(request ->
+                                    request.bucket(bucket).prefix(start).delimiter("/"))) {
+                        page.commonPrefixes()
+                                .forEach(child ->
+                                        entries.put(child.prefix().substring(start.length()), 0L));
+                        page.contents()
+                                .forEach(file ->
+                                        entries.put(
+                                                file.key().substring(start.length()), file.size()));
+                        seen += Math.max(1, page.commonPrefixes().size() + page.contents().size());
+                        requireFew(folder, seen);
+                    }
+                    return entries;
+                });
+    }
+
+    @Override
+    public InputStream read(String path) throws IOException {
+        return new S3Download(this, path);
+    }
+
+    @Override
+    public Upload write(String path) throws IOException {
+        return new S3Upload(this, path, new ScratchFile(scratch));
+    }
+
+    @Override
+    public void delete(String folder, Predicate<String> names) throws IOException {
+        for (String name : list(folder).keySet()) {
+            if (names.test(name)) {
+                call(
+                        "delete",
+                        folder + name,
+                        s3 ->
+                                s3.deleteObject(
+                                        request -> request.bucket(bucket).key(key(folder + name))));
+            }
+        }
+        // The parts that a killed backup has left cost money, and no listing of objects shows them.
+        for (var upload :
+                call(
+                                "list the uploads of",
+                                folder,
+                                s3 ->
+                                        s3.listMultipartUploads(request ->
+                                                request.bucket(bucket).prefix(key(folder))))
+                        .uploads()) {
+            String name = upload.key().substring(key(folder).length());
+            if (names.test(name)) {
+                abort(folder + name, upload.uploadId());
+            }
+        }
+    }
+
+    void abort(String path, String uploadId) throws IOException {
+        call(
+                "discard",
+                path,
+                s3 ->
+                        s3.abortMultipartUpload(request ->
+                                request.bucket(bucket).key(key(path)).uploadId(uploadId)));
+    }
+
+    /// {@return the answer to a request} The library has already repeated what is worth repeating when this throws.
+    <T> T call(String verb, String path, Parallel.Task<S3Client, T> request) throws IOException {
+        String what = "cannot " + verb + " " + address(path) + ": ";
+        try {
+            return request.run(client);
+        } catch (S3Exception e) {
+            var details = e.awsErrorDetails();
+            String text =
+                    what
+                            + (details == null || details.errorCode() == null
+                                    ? "HTTP status " + e.statusCode()
+                                    : details.errorCode() + ": " + details.errorMessage());
+            throw switch (e.statusCode()) {
+                case 401, 403 ->
+                        new Trouble(
+                                Trouble.Kind.DENIED,
+                                text,
+                                "check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and their rights");
+                case 404 ->
+                        new Trouble(
+                                Trouble.Kind.NOT_FOUND,
+                                text,
+                                "check the name; the bucket must exist");
+                default ->
+                        new Trouble(
+                                Trouble.Kind.FAILED,
+                                text,
+                                "check AWS_REGION and --s3-endpoint, and that the store is well and has room");
+            };
+        } catch (SdkException | UncheckedIOException e) {
+            throw new Trouble(
+                    Trouble.Kind.FAILED,
+                    what + e.getMessage(),
+                    "check --s3-endpoint; for a private authority, set AWS_CA_BUNDLE");
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.store;
+
+import dev.dunlin.backup.run.Trouble;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.NavigableMap;
+import java.util.function.Predicate;
+
+/// Files below one place. Paths are relative to it. That of a folder ends with a slash, and that of the place itself is empty.
+///
+/// Thread: any; each stream and upload belongs to one.
+public interface Store extends Closeable {
+    /// A folder with more entries was not meant for backups.
+    int ENTRIES_MAX = 200_000;
+
+    /// A file that is being written. Closing it before [#commit] discards it.
+    interface Upload extends Closeable {
+        void write(byte[] bytes, int index, int count) throws IOException;
+
+        /// Makes the file durable and visible.
+        void commit() throws IOException;
+    }
+
+    /// {@return a path as the user would write it}
+    String address(String path);
+
+    /// {@return the names and sizes of what is directly in a folder, nothing if there is no such folder}
+    NavigableMap<String, Long> list(String folder) throws IOException;
+
+    InputStream read(String path) throws IOException;
+
+    Upload write(String path) throws IOException;
+
+    /// Deletes the files of a folder whose names match, finished or not, and the folder if that leaves it empty.
+    void delete(String folder, Predicate<String> names) throws IOException;
+
+    /// Throws when a listing has grown beyond [#ENTRIES_MAX].
+    default void requireFew(String folder, int entries) throws Trouble {
+        if (entries > ENTRIES_MAX) {
+            throw new Trouble(
+                    Trouble.Kind.USAGE,
+                    address(folder) + " has more than " + ENTRIES_MAX + " entries",
+                    "give backups a place of their own");
+        }
+    }
+}

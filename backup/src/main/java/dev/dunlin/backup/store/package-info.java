@@ -1,0 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Where backups are kept: a folder, or a bucket of an S3-compatible store.
+///
+/// Read first: [Store], [FolderStore], [S3Store].
+@NullMarked
+package dev.dunlin.backup.store;
+
+import org.jspecify.annotations.NullMarked;

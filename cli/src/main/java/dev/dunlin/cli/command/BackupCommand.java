@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command;
+
+import dev.dunlin.backup.Backup;
+import dev.dunlin.backup.Catalog;
+import dev.dunlin.backup.Retention;
+import dev.dunlin.backup.StoredBackup;
+import dev.dunlin.backup.store.Store;
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.cli.data.Results;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `clusterctl backup`.
+@Command(
+        name = "backup",
+        description = "Copy all data to a folder or an S3 bucket while clients go on.",
+        footer = {
+            "",
+            "Examples:",
+            "  clusterctl backup backups --keep 7   a new one, and at most six older ones",
+            "  clusterctl backup backups --list",
+            "  clusterctl backup s3://bucket/shop --seed 10.0.0.5:6379"
+        })
+final class BackupCommand implements Callable<Integer> {
+    private final Session session;
+
+    @Mixin PlaceOptions place = new PlaceOptions();
+
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description = "Then delete all but the newest N backups. Default: delete none.")
+    int keep;
+
+    @Option(
+            names = "--keep-days",
+            paramLabel = "N",
+            description = "Then delete backups older than N days, unless --keep keeps them.")
+    int keepDays;
+
+    @Option(names = "--list", description = "Only list the backups in PLACE.")
+    boolean list;
+
+    @Option(
+            names = "--verify",
+            description = "Only compare the checksums of the newest backup, or of PLACE/NAME.")
+    boolean verify;
+
+    @Mixin DataOptions cluster = new DataOptions();
+
+    BackupCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        if (keep < 0 || keepDays < 0) {
+            throw CliException.usage(
+                    "--keep and --keep-days cannot be negative",
+                    "clusterctl backup PLACE --keep 7");
+        }
+        if ((list && verify) || ((list || verify) && prunes())) {
+            throw CliException.usage(
+                    "--list, --verify and --keep exclude each other", "clusterctl backup --help");
+        }
+        return new DataRun(session.terminal()).run(cluster.output, this::work);
+    }
+
+    private boolean prunes() {
+        return keep > 0 || keepDays > 0;
+    }
+
+    private Results.Result work(DataRun run) throws IOException {
+        Store store = place.store(session.environment(), run);
+        var catalog = new Catalog(store);
+        if (list) {
+            return Results.list(catalog.all());
+        }
+        if (verify) {
+            StoredBackup backup = catalog.chosen();
+            backup.verify(run.progress());
+            return Results.verified(backup);
+        }
+        run.stateNow(() -> "no backup was made, and none was deleted");
+        Backup.Made made = Backup.take(cluster.servers(session, run), store, run.progress());
+        run.stateNow(() -> made.stored().address() + " is complete, but older backups are left");
+        List<String> deleted = List.of();
+        if (prunes() && made.keys() == 0) {
+            run.progress().note("warning: the cluster is empty, so all older backups are kept");
+        } else if (prunes()) {
+            deleted = catalog.prune(new Retention(keep, Duration.ofDays(keepDays)), made.stored());
+        }
+        return Results.made(made, deleted, run.seconds());
+    }
+}

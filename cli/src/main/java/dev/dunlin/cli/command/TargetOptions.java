@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command;
+
+import dev.dunlin.backup.load.Load;
+import dev.dunlin.backup.load.LoadOptions;
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.cli.data.Results;
+import dev.dunlin.cli.output.Words;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// What `restore` and `import` do to their target.
+final class TargetOptions {
+    @Option(names = "--dry-run", description = "Read and check all data, and change nothing.")
+    boolean dryRun;
+
+    @Option(
+            names = "--flush",
+            description =
+                    "Delete all keys and functions of the target first, once the data has been checked.")
+    boolean flush;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Flush without asking.")
+    boolean yes;
+
+    @Option(
+            names = "--merge",
+            description = "Keep the keys of the target, and replace those of the same name.")
+    boolean merge;
+
+    @Option(
+            names = "--database",
+            paramLabel = "N",
+            description = "Take only this database, and put it into database 0.")
+    @Nullable Integer database;
+
+    @Option(
+            names = "--skip-modules",
+            description = "Leave out the keys of modules that Dunlin does not have.")
+    boolean skipModules;
+
+    Load load(Session session, DataOptions cluster, DataRun run) throws IOException {
+        if (flush && merge) {
+            throw CliException.usage("--flush and --merge exclude each other", "leave one out");
+        }
+        if (database != null && database < 0) {
+            throw CliException.usage("databases are numbered from 0", "--database 0");
+        }
+        var existing = merge ? LoadOptions.Existing.MERGE : LoadOptions.Existing.REFUSE;
+        var options =
+                new LoadOptions(
+                        flush ? LoadOptions.Existing.FLUSH : existing,
+                        database,
+                        skipModules,
+                        dryRun,
+                        keys -> approve(session.terminal(), run, keys));
+        var load = new Load(cluster.servers(session, run), options, run.progress());
+        run.stateNow(() -> Results.stateOf(load));
+        return load;
+    }
+
+    private void approve(Terminal terminal, DataRun run, long keys) {
+        String doomed = Words.count(keys, "key") + " of the target";
+        if (!yes
+                && !(terminal.interactive()
+                        && run.ask(() -> terminal.confirm("Delete " + doomed + "?")))) {
+            throw new CliException(
+                    ExitCode.NEEDS_APPROVAL,
+                    "nobody has agreed to delete " + doomed,
+                    "nothing was changed",
+                    "the same with --yes");
+        }
+    }
+}

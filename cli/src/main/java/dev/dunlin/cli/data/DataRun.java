@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.data;
+
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.run.Resources;
+import dev.dunlin.backup.run.Trouble;
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.output.Document;
+import dev.dunlin.cli.output.OutputFormat;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/// One run of `backup`, `restore` or `import`, from its progress line to its exit status.
+///
+/// Thread: the command's. A timer draws the progress, and a shutdown hook handles Ctrl-C and SIGTERM.
+public final class DataRun {
+    private static final long DRAW_PERIOD_MS = 250;
+    private static final long CLEAN_UP_SECONDS = 20;
+
+    /// What the command does.
+    @FunctionalInterface
+    public interface Work {
+        Results.Result run(DataRun run) throws IOException;
+    }
+
+    private final Terminal terminal;
+    private final Resources open = new Resources();
+    private final ProgressLine line;
+    private final Progress progress;
+    private final Thread thread = Thread.currentThread();
+    private final long beganNs = System.nanoTime();
+    private final CompletableFuture<ExitCode> ended = new CompletableFuture<>();
+    private Supplier<String> stateNow = () -> "nothing was changed";
+    private volatile BooleanSupplier finish = () -> false;
+    private volatile boolean asking;
+    private volatile boolean interrupted;
+
+    public DataRun(Terminal terminal) {
+        this.terminal = terminal;
+        this.line = new ProgressLine(terminal);
+        this.progress = new Progress(line::note);
+    }
+
+    public Progress progress() {
+        return progress;
+    }
+
+    /// {@return what is closed at the end}
+    public Resources open() {
+        return open;
+    }
+
+    public double seconds() {
+        return Duration.ofNanos(System.nanoTime() - beganNs).toMillis() / 1000.0;
+    }
+
+    /// Says what an error would leave behind.
+    public void stateNow(Supplier<String> text) {
+        stateNow = text;
+    }
+
+    /// @param request asks the work to come to a regular end, and tells whether it can; if not, it is interrupted
+    public void onSignal(BooleanSupplier request) {
+        finish = request;
+    }
+
+    /// {@return the answer to something that may ask the user} No progress is drawn meanwhile.
+    public <T> T ask(Supplier<T> question) {
+        asking = true;
+        line.hide(true);
+        try {
+            return question.get();
+        } finally {
+            asking = false;
+            line.hide(false);
+        }
+    }
+
+    /// {@return the exit status}
+    public int run(OutputFormat format, Work work) {
+        var hook = new Thread(this::signalled);
+        Runtime.getRuntime().addShutdownHook(hook);
+        ExitCode code = ExitCode.FAILED;
+        try {
+            Results.Result result = watched(work);
+            terminal.out()
+                    .print(
+                            format == OutputFormat.TABLE
+                                    ? result.text()
+                                    : Document.render(format, result.document()));
+            terminal.out().flush();
+            code = ExitCode.OK;
+        } catch (IOException e) {
+            // Printed here, because after a signal the process ends as soon as the status is known.
+            CliException failure = explain(e);
+            line.note(failure.text());
+            code = failure.exitCode();
+        } finally {
+            ended.complete(code);
+            try {
+                Runtime.getRuntime().removeShutdownHook(hook);
+            } catch (IllegalStateException _) {
+                // The hook is running, and ends the process.
+            }
+        }
+        return code.status();
+    }
+
+    private Results.Result watched(Work work) throws IOException {
+        try (open;
+                var timer = Executors.newSingleThreadScheduledExecutor()) {
+            timer.scheduleWithFixedDelay(
+                    () -> line.show(progress),
+                    DRAW_PERIOD_MS,
+                    DRAW_PERIOD_MS,
+                    TimeUnit.MILLISECONDS);
+            return work.run(this);
+        } catch (OutOfMemoryError _) {
+            throw new Trouble(
+                    Trouble.Kind.FAILED,
+                    "an element or command is too large for the memory of clusterctl",
+                    "give it more, as in DUNLIN_JAVA_OPTS=-Xmx8g");
+        } finally {
+            line.hide(true);
+        }
+    }
+
+    private void signalled() {
+        if (asking) {
+            return;
+        }
+        if (!finish.getAsBoolean()) {
+            interrupted = true;
+            thread.interrupt();
+            ended.completeOnTimeout(ExitCode.INTERRUPTED, CLEAN_UP_SECONDS, TimeUnit.SECONDS);
+        }
+        Runtime.getRuntime().halt(ended.join().status());
+    }
+
+    private CliException explain(IOException failure) {
+        if (interrupted) {
+            return new CliException(ExitCode.INTERRUPTED, "interrupted", stateNow.get(), "");
+        }
+        if (!(failure instanceof Trouble trouble)) {
+            String what =
+                    switch (failure) {
+                        case AccessDeniedException e -> "no permission for " + e.getFile();
+                        case NoSuchFileException e -> "there is no file " + e.getFile();
+                        case FileSystemException e when e.getReason() == null ->
+                                "cannot use " + e.getFile() + " as a folder";
+                        default -> String.valueOf(failure.getMessage());
+                    };
+            return new CliException(
+                    ExitCode.FAILED,
+                    what,
+                    stateNow.get(),
+                    "check the path, its rights and its disk");
+        }
+        ExitCode code =
+                switch (trouble.kind()) {
+                    case FAILED -> ExitCode.FAILED;
+                    case USAGE -> ExitCode.USAGE;
+                    case NOT_FOUND -> ExitCode.NOT_FOUND;
+                    case PRECONDITION, UNSETTLED -> ExitCode.PRECONDITION;
+                    case DAMAGED -> ExitCode.FINDINGS;
+                    case DENIED -> ExitCode.DENIED;
+                };
+        return new CliException(
+                code, String.valueOf(trouble.getMessage()), stateNow.get(), trouble.next());
+    }
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.data;
+
+import dev.dunlin.backup.Backup;
+import dev.dunlin.backup.StoredBackup;
+import dev.dunlin.backup.load.Load;
+import dev.dunlin.backup.load.Tally;
+import dev.dunlin.cli.output.Document;
+import dev.dunlin.cli.output.Table;
+import dev.dunlin.cli.output.Words;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// What `backup`, `restore` and `import` print at their end.
+public final class Results {
+    /// The same for people and for programs.
+    public record Result(String text, Map<String, Object> document) {}
+
+    private Results() {}
+
+    public static Result made(Backup.Made made, List<String> deleted, double seconds) {
+        StoredBackup backup = made.stored();
+        var text =
+                new StringBuilder(
+                        "Backed up %s of %s (%s) in %s to %s\n"
+                                .formatted(
+                                        Words.count(made.keys(), "key"),
+                                        Words.count(backup.shards(), "shard"),
+                                        Words.bytes(backup.bytes()),
+                                        Words.duration(seconds),
+                                        backup.address()));
+        deleted.forEach(name -> text.append("Deleted ").append(name).append('\n'));
+        return new Result(
+                text.toString(),
+                document(
+                        backup,
+                        Map.of("keys", made.keys(), "seconds", seconds, "deleted", deleted)));
+    }
+
+    public static Result verified(StoredBackup backup) {
+        return new Result(
+                backup.address() + " is intact\n", document(backup, Map.of("verified", true)));
+    }
+
+    public static Result list(List<StoredBackup> backups) {
+        var table = new Table("NAME", "STATE", "SHARDS", "SIZE");
+        for (StoredBackup backup : backups) {
+            table.row(
+                    backup.name(),
+                    backup.isComplete() ? "complete" : "incomplete",
+                    backup.shards(),
+                    Words.bytes(backup.bytes()));
+        }
+        return new Result(
+                table.isEmpty() ? "No backups\n" : table.render(),
+                Document.list(
+                        "BackupList",
+                        backups.stream().map(backup -> document(backup, Map.of())).toList()));
+    }
+
+    private static Map<String, Object> document(StoredBackup backup, Map<String, Object> more) {
+        var status = new TreeMap<>(more);
+        status.putAll(
+                Map.of(
+                        "address",
+                        backup.address(),
+                        "complete",
+                        backup.isComplete(),
+                        "shards",
+                        backup.shards(),
+                        "bytes",
+                        backup.bytes()));
+        var document = Document.of("Backup");
+        document.put("metadata", Map.of("name", backup.name()));
+        document.put("status", status);
+        return document;
+    }
+
+    /// @param kind `Restore` or `Import`
+    public static Result loaded(
+            String kind, List<String> sources, boolean dryRun, Tally tally, double seconds) {
+        long commands = tally.commands().sum();
+        long expired = tally.expired().sum();
+        long skipped = tally.skipped().sum();
+        String text =
+                (dryRun ? "Would write " : "Wrote ")
+                        + Words.count(tally.keys().sum(), "key")
+                        + (commands == 0 ? "" : " and " + Words.count(commands, "command"))
+                        + " from "
+                        + String.join(", ", sources)
+                        + (dryRun ? "" : " in " + Words.duration(seconds))
+                        + (expired == 0 ? "" : "; " + Words.count(expired, "key") + " had expired")
+                        + (skipped == 0 ? "" : "; " + skipped + " left out")
+                        + "\n";
+        var document = Document.of(kind);
+        document.put("spec", new TreeMap<>(Map.of("sources", sources, "dryRun", dryRun)));
+        document.put(
+                "status",
+                new TreeMap<>(
+                        Map.of(
+                                "keys",
+                                tally.keys().sum(),
+                                "commands",
+                                commands,
+                                "expired",
+                                expired,
+                                "skipped",
+                                skipped,
+                                "seconds",
+                                seconds)));
+        return new Result(text, document);
+    }
+
+    public static Result timesReleased() {
+        return new Result("All keys have their real expiry times\n", Document.of("Import"));
+    }
+
+    /// {@return what a failure has left behind}
+    public static String stateOf(Load load) {
+        return switch (load.state()) {
+            case UNCHANGED -> "nothing was changed";
+            case PARTIAL -> "the target has a part of the data; --flush starts over";
+            case PARTIAL_TIMES_HELD ->
+                    "the target has a part of the data, which does not expire; --flush starts over, and clusterctl import --release-times makes do with it";
+            case TIMES_HELD ->
+                    "the target has all data, but some keys do not expire until you run clusterctl import --release-times";
+            case COMPLETE -> "the target has all data";
+        };
+    }
+}

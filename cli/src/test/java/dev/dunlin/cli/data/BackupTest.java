@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.clusterbus.testkit.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@SuppressWarnings("NullAway.Init")
+class BackupTest {
+    @TempDir static Path shared;
+    @AutoClose static Flock three;
+    @AutoClose static Flock five;
+    @TempDir Path place;
+
+    @BeforeAll
+    static void start() throws Exception {
+        three = Flock.ofDunlins(shared, 3);
+        five = Flock.ofDunlins(shared, 5);
+    }
+
+    @BeforeEach
+    void empty() throws IOException {
+        three.empty();
+        five.empty();
+    }
+
+    private Path backUp(Flock flock) throws IOException {
+        return Path.of(
+                new ObjectMapper()
+                        .readTree(flock.clusterctl(0, "backup", place, "-o", "json"))
+                        .at("/status/address")
+                        .asText());
+    }
+
+    @Test
+    void
+            givenABackupUnderLoad_whenRestoredIntoThreeAndFiveShards_thenAllThatWasAcknowledgedIsThere()
+                    throws Exception {
+        three.fill();
+        three.run(
+                "HPEXPIREAT HSET700 4000000000000 FIELDS 1 5",
+                "BF.ADD seen x",
+                "VADD vectors VALUES 2 1 2 v");
+        // Too long to be sent in one piece.
+        three.call(
+                "EVAL",
+                "for i=1,100 do redis.call('XADD',KEYS[1],'*','f',string.rep('x',100000)) end",
+                1,
+                "events");
+        three.run("XGROUP CREATE events g 0", "XREADGROUP GROUP g c COUNT 2 STREAMS events >");
+        three.each("SELECT", 1);
+        three.run("SET other 1");
+        three.each("SELECT", 0);
+        Map<String, String> before = three.contents();
+        int acknowledged;
+        try (var writer =
+                new Writer(i -> three.call("SET", "k" + i, i, "PXAT", 4_000_000_000_000L + i))) {
+            acknowledged = writer.rounds();
+            backUp(three);
+        }
+        three.empty();
+
+        for (Flock target : List.of(three, five)) {
+            target.clusterctl(0, "restore", place);
+
+            assertThat(target.contents()).containsAllEntriesOf(before);
+            for (int i = 0; i < acknowledged; i++) {
+                assertThat(target.run("PEXPIRETIME k" + i))
+                        .isEqualTo("" + (4_000_000_000_000L + i));
+            }
+            assertThat(target.each("FCALL", "seven", 0)).containsOnly("7");
+            assertThat(target.run("HPEXPIRETIME HSET700 FIELDS 2 5 6"))
+                    .isEqualTo("4000000000000\n-1");
+            assertThat(target.run("XPENDING XADD3 g")).startsWith("3\n");
+            assertThat(target.run("XPENDING events g")).startsWith("2\n");
+            assertThat(target.run("BF.EXISTS seen x")).isEqualTo("1");
+            assertThat(target.run("VSIM vectors ELE v")).isEqualTo("v");
+            target.each("SELECT", 1);
+            assertThat(target.contents()).containsOnlyKeys("other");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shard-2.rdb", "manifest.json", "SHA256SUMS"})
+    void givenAChangedShortenedOrMissingFile_whenRestored_thenTheBackupIsNamedAndNothingIsFlushed(
+            String name) throws IOException {
+        three.fill();
+        five.run("SET mine 1");
+        Path backup = backUp(three);
+        three.clusterctl(0, "backup", place, "--verify");
+        byte[] whole = Files.readAllBytes(backup.resolve(name));
+        byte[] changed = whole.clone();
+        changed[changed.length - 3] ^= 1;
+
+        for (byte[] content :
+                List.of(changed, Arrays.copyOf(whole, whole.length / 2), new byte[0])) {
+            Files.write(backup.resolve(name), content);
+            assertThat(five.clusterctl(5, "restore", place, "--flush", "--yes"))
+                    .contains(backup + " is damaged", name, "nothing was changed");
+            three.clusterctl(5, "backup", backup, "--verify");
+        }
+        Files.delete(backup.resolve(name));
+        assertThat(five.clusterctl(5, "restore", place, "--flush", "--yes"))
+                .contains(name + " is missing");
+        assertThat(five.contents()).containsOnlyKeys("mine");
+    }
+
+    @Test
+    void givenAHalfWrittenNewestBackup_whenRestored_thenTheOlderOneMustBeNamed()
+            throws IOException {
+        Path older = backUp(three);
+        Path newer = backUp(three);
+        Files.delete(newer.resolve("SHA256SUMS"));
+
+        assertThat(five.clusterctl(5, "restore", place))
+                .contains(newer + ", is incomplete", "complete one: " + older);
+        assertThat(five.clusterctl(0, "backup", place, "--list"))
+                .contains(newer.getFileName() + "  incomplete");
+        five.clusterctl(0, "restore", older);
+    }
+
+    @Test
+    void givenATargetWithKeys_whenRestored_thenTheUserDecides() throws IOException {
+        three.run("RPUSH list a");
+        backUp(three);
+        five.run("RPUSH list b", "SET mine 1");
+
+        five.clusterctl(4, "restore", place);
+        five.clusterctl(10, "restore", place, "--flush");
+        five.clusterctl(0, "restore", place, "--flush", "--yes", "--dry-run");
+        assertThat(five.run("LRANGE list 0 -1")).isEqualTo("b");
+        five.clusterctl(0, "restore", place, "--merge");
+        assertThat(five.run("LRANGE list 0 -1")).isEqualTo("a");
+        assertThat(five.contents()).containsKey("mine");
+        five.clusterctl(0, "restore", place, "--flush", "--yes");
+        assertThat(five.contents()).isEqualTo(three.contents());
+    }
+
+    @Test
+    void givenRetention_whenBackedUp_thenOnlyOldBackupsGoAndAnEmptyClusterDeletesNone()
+            throws IOException {
+        Path ancient = Files.move(backUp(three), place.resolve("20200101T000000.000Z"));
+        Path killed = Files.move(backUp(three), place.resolve("20200102T000000.000Z"));
+        Files.move(killed.resolve("SHA256SUMS"), killed.resolve("SHA256SUMS.part"));
+        Path future = Files.move(backUp(three), place.resolve("29990101T000000.000Z"));
+        Path renamed = Files.move(backUp(three), place.resolve("before-upgrade"));
+        Path running = backUp(three);
+        Files.delete(running.resolve("SHA256SUMS"));
+        Path recent = backUp(three);
+        Files.writeString(recent.resolve("notes"), "mine");
+
+        assertThat(three.clusterctl(0, "backup", place, "--keep", 1)).doesNotContain("Deleted");
+        three.run("SET k 1");
+        assertThat(three.clusterctl(0, "backup", place, "--keep", 1, "--keep-days", 7))
+                .hasLineCount(3);
+        assertThat(List.of(ancient, killed)).noneMatch(Files::exists);
+        assertThat(three.clusterctl(0, "backup", place, "--keep", 2)).hasLineCount(3);
+        assertThat(recent.toFile().list()).containsExactly("notes");
+        assertThat(List.of(future, renamed, running)).allMatch(Files::exists);
+    }
+
+    @Test
+    void givenAnOpenSlot_whenBackedUp_thenNothingIsWritten() throws IOException {
+        three.at(0, "CLUSTER", "SETSLOT", 5, "MIGRATING", three.at(1, "CLUSTER", "MYID"));
+        try {
+            assertThat(three.clusterctl(4, "backup", place, "--wait", 0))
+                    .contains("slot 5 is being moved");
+        } finally {
+            three.at(0, "CLUSTER", "SETSLOT", 5, "STABLE");
+        }
+        assertThat(place).isEmptyDirectory();
+    }
+
+    @Test
+    void givenSlotsThatMoveBetweenTwoSnapshots_whenBackedUp_thenEachKeyIsThereOnce()
+            throws Exception {
+        for (int i = 0; i < 200; i++) {
+            five.run("RPUSH k" + i + " x");
+        }
+        Map<String, String> before = five.contents();
+        // The old owner begins its snapshot after the move, and the new one before it.
+        five.at(0, "CONFIG", "SET", "repl-diskless-sync-delay", 1000);
+        var backup =
+                CompletableFuture.runAsync(
+                        () -> five.clusterctl(0, "backup", place, "--wait", 120));
+        Await.until(
+                "the snapshot is asked for",
+                Flock.DEADLINE_MS,
+                () -> five.at(0, "INFO").contains("wait_bgsave"));
+        five.at(
+                0,
+                "CLUSTER",
+                "MIGRATESLOTS",
+                "SLOTSRANGE",
+                1000,
+                3000,
+                "NODE",
+                five.at(1, "CLUSTER", "MYID"));
+        Await.until(
+                "the slots have moved",
+                Flock.DEADLINE_MS,
+                () ->
+                        five.each("CLUSTER", "NODES").stream()
+                                .allMatch(nodes -> nodes.contains("1000-3000")));
+        five.at(0, "CONFIG", "SET", "repl-diskless-sync-delay", 0);
+        backup.join();
+
+        three.clusterctl(0, "restore", place);
+        assertThat(three.contents()).isEqualTo(before);
+    }
+
+    @Test
+    void givenAQuarterDone_whenShown_thenTheLineHasSpeedAndEta() {
+        var phase = new Progress(_ -> {}).begin("writing", 4L << 30);
+        phase.addBytes(1L << 30);
+
+        assertThat(ProgressLine.text(phase, "", phase.beganNs() + 8_000_000_000L))
+                .matches("writing  25%  1.0G  128.*M/s  ETA 24s");
+    }
+}

@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.backup.run.Resources;
+import dev.dunlin.cli.Cli;
+import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.clusterbus.testkit.Await;
+import dev.dunlin.clusterbus.testkit.NodeProgram;
+import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.clusterbus.testkit.RespClient;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Real servers for a test: one alone, or a cluster of primaries.
+final class Flock implements Closeable {
+    static final long DEADLINE_MS = 120_000;
+
+    private final Resources open = new Resources();
+    private final List<RespClient> clients = new ArrayList<>();
+    private final Path directory;
+    private final int firstPort;
+    private final int size;
+
+    private Flock(Path temp, int size) throws IOException {
+        this.directory = Files.createTempDirectory(temp, "flock");
+        this.firstPort = Ports.freeRun(size);
+        this.size = size;
+    }
+
+    static Flock ofDunlins(Path temp, int size) throws Exception {
+        var flock = new Flock(temp, size);
+        flock.start(
+                NodeProgram.command(List.of("-Xmx128m")),
+                0,
+                List.of("--nodes", "" + size, "--cluster-databases", "2"));
+        return flock.join();
+    }
+
+    /// `-Dimport.server=FILE` takes another program than redis-server.
+    static Flock ofRedis(Path temp, int size, String... options) throws Exception {
+        var flock = new Flock(temp, size);
+        for (int node = 0; node < size; node++) {
+            flock.start(
+                    List.of(System.getProperty("import.server", "/usr/bin/redis-server")),
+                    node,
+                    List.of(options));
+        }
+        return flock.join();
+    }
+
+    private void start(List<String> program, int node, List<String> options) throws IOException {
+        var command = new ArrayList<>(program);
+        command.addAll(List.of("--port", "" + port(node), "--bind", "127.0.0.1", "--save", ""));
+        command.addAll(List.of("--dir", Files.createDirectory(directory(node)).toString()));
+        command.addAll(List.of("--cluster-enabled", size > 1 ? "yes" : "no"));
+        command.addAll(List.of("--enable-debug-command", "yes", "--repl-diskless-sync-delay", "0"));
+        command.addAll(options);
+        Process process =
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(directory(node).resolve("log").toFile())
+                        .start();
+        open.add(() -> process.destroyForcibly().onExit().join());
+    }
+
+    private Flock join() throws Exception {
+        try {
+            Await.until("all servers answer", DEADLINE_MS, this::connect);
+            if (size > 1) {
+                formCluster();
+            }
+            return this;
+        } catch (Exception | AssertionError e) {
+            close();
+            throw e;
+        }
+    }
+
+    private boolean connect() {
+        try {
+            while (clients.size() < size) {
+                var client = new RespClient(port(clients.size()));
+                open.add(client::close);
+                client.call("DBSIZE");
+                clients.add(client);
+            }
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private void formCluster() throws Exception {
+        for (int node = 0; node < size; node++) {
+            at(node, "CLUSTER", "SET-CONFIG-EPOCH", node + 1);
+            at(
+                    node,
+                    "CLUSTER",
+                    "ADDSLOTSRANGE",
+                    Math.ceilDiv(node * Slot.COUNT, size),
+                    Math.ceilDiv((node + 1) * Slot.COUNT, size) - 1);
+            for (int other = 0; other < node; other++) {
+                at(node, "CLUSTER", "MEET", "127.0.0.1", port(other));
+            }
+        }
+        Await.until(
+                "the cluster is up",
+                DEADLINE_MS,
+                () ->
+                        each("CLUSTER", "INFO").stream()
+                                .allMatch(info -> info.contains("cluster_state:ok")));
+    }
+
+    int port(int node) {
+        return firstPort + node;
+    }
+
+    String address() {
+        return "127.0.0.1:" + firstPort;
+    }
+
+    Path directory(int node) {
+        return directory.resolve("" + node);
+    }
+
+    synchronized String at(int node, Object... command) throws IOException {
+        return clients.get(node).call(command);
+    }
+
+    List<String> each(Object... command) throws IOException {
+        List<String> replies = new ArrayList<>();
+        for (int node = 0; node < size; node++) {
+            replies.add(at(node, command));
+        }
+        return replies;
+    }
+
+    /// Runs a command wherever its keys are.
+    String call(Object... command) throws IOException {
+        try {
+            return at(0, command);
+        } catch (IOException e) {
+            String text = String.valueOf(e.getMessage());
+            if (!text.startsWith("MOVED")) {
+                throw e;
+            }
+            return at(
+                    Integer.parseInt(text.substring(text.lastIndexOf(':') + 1)) - firstPort,
+                    command);
+        }
+    }
+
+    /// Runs commands whose words have no spaces. {@return the last reply}
+    String run(String... lines) throws IOException {
+        String reply = "";
+        for (String line : lines) {
+            reply = call((Object[]) line.split(" ", -1));
+        }
+        return reply;
+    }
+
+    /// Writes a function and keys of all types that Redis 7.0 has, small and large.
+    void fill() throws IOException {
+        each(
+                "FUNCTION",
+                "LOAD",
+                "REPLACE",
+                "#!lua name=lib\nredis.register_function('seven', function() return 7 end)");
+        run(
+                "SET text hello EX 100000",
+                "SET number 12",
+                "SETRANGE long 3000000 end",
+                "PFADD visitors a b",
+                "ZADD edges -inf a 1e-300 b inf c");
+        for (int count : new int[] {3, 700}) {
+            for (String write :
+                    List.of(
+                            "'RPUSH',k,i",
+                            "'SADD',k,i",
+                            "'HSET',k,i,'v'",
+                            "'ZADD',k,i/4,i",
+                            "'XADD',k,i..'-1','f',i")) {
+                String key = write.split("'", -1)[1] + count;
+                call(
+                        "EVAL",
+                        "local k=KEYS[1] for i=1,ARGV[1] do redis.call(" + write + ") end",
+                        1,
+                        key,
+                        count);
+                call("EXPIRE", key, 100_000 + count);
+            }
+        }
+        run("XGROUP CREATE XADD3 g 0", "XREADGROUP GROUP g c STREAMS XADD3 >", "XDEL XADD3 2-1");
+    }
+
+    /// {@return for each key, a digest of its value and when it expires}
+    Map<String, String> contents() throws IOException {
+        Map<String, String> contents = new TreeMap<>();
+        for (int node = 0; node < size; node++) {
+            for (String key : at(node, "KEYS", "*").lines().toList()) {
+                contents.put(
+                        key,
+                        at(node, "DEBUG", "DIGEST-VALUE", key)
+                                + " "
+                                + at(node, "PEXPIRETIME", key));
+            }
+        }
+        return contents;
+    }
+
+    void empty() throws IOException {
+        each("SELECT", 0);
+        each("FLUSHALL");
+        each("FUNCTION", "FLUSH");
+    }
+
+    /// Runs clusterctl on these servers, and expects an exit status. {@return all that it printed}
+    String clusterctl(int status, Object... arguments) {
+        var result =
+                new Cli(directory)
+                        .run(
+                                Stream.concat(Stream.of(arguments), Stream.of("--seed", address()))
+                                        .map(Object::toString)
+                                        .toArray(String[]::new));
+        assertThat(result.status()).as(result.err()).isEqualTo(status);
+        return result.out() + result.err();
+    }
+
+    @Override
+    public void close() throws IOException {
+        open.close();
+    }
+}

@@ -1,0 +1,272 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.backup.run.Resources;
+import dev.dunlin.cli.ClusterCtl;
+import dev.dunlin.clusterbus.testkit.Authority;
+import dev.dunlin.clusterbus.testkit.Await;
+import dev.dunlin.clusterbus.testkit.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@SuppressWarnings("NullAway.Init")
+class ImportTest {
+    @TempDir static Path shared;
+    @AutoClose static Flock target;
+    @AutoClose static Flock cluster;
+    @AutoClose final Resources open = new Resources();
+    @TempDir Path temp;
+
+    @BeforeAll
+    static void start() throws Exception {
+        target = Flock.ofDunlins(shared, 3);
+        cluster = Flock.ofRedis(shared, 2);
+    }
+
+    @BeforeEach
+    void empty() throws IOException {
+        target.empty();
+        cluster.empty();
+    }
+
+    private Flock redis(String... options) throws Exception {
+        return open.add(Flock.ofRedis(temp, 1, options));
+    }
+
+    private Path log(String... commands) throws IOException {
+        var text = new StringBuilder();
+        for (String command : commands) {
+            String[] words = command.split(" ", -1);
+            text.append("*" + words.length + "\r\n");
+            for (String word : words) {
+                text.append("$" + word.length() + "\r\n" + word + "\r\n");
+            }
+        }
+        return Files.writeString(temp.resolve("appendonly.aof"), text);
+    }
+
+    @Test
+    void givenTheDumpsOfACluster_whenImported_thenAllIsThereUnlessTwoOverlapOrOneIsShort()
+            throws IOException {
+        cluster.fill();
+        cluster.each("SAVE");
+        Path first = cluster.directory(0).resolve("dump.rdb");
+        Path second = cluster.directory(1).resolve("dump.rdb");
+        Path cut =
+                Files.write(
+                        temp.resolve("cut.rdb"), Arrays.copyOf(Files.readAllBytes(second), 500));
+
+        assertThat(target.clusterctl(4, "import", first, first)).contains("both write to slot");
+        assertThat(target.clusterctl(5, "import", first, cut)).contains(cut.toString());
+        target.clusterctl(3, "import", first, "missing.rdb");
+        target.clusterctl(0, "import", first, second);
+        assertThat(target.contents()).isEqualTo(cluster.contents());
+    }
+
+    @Test
+    void givenAnAppendOnlyFolder_whenImported_thenItsCommandsAreSpreadOverTheShards()
+            throws Exception {
+        Flock source = redis("--appendonly", "yes", "--appendfsync", "no");
+        source.fill();
+        source.run(
+                "MSET a 1 b 2 c 3",
+                "DEL a b",
+                "ZUNIONSTORE {ZADD3}copy 1 ZADD3",
+                "RENAME text {text}2");
+
+        target.clusterctl(0, "import", source.directory(0).resolve("appendonlydir"));
+
+        assertThat(target.contents()).isEqualTo(source.contents());
+        assertThat(target.each("FCALL", "seven", 0)).containsOnly("7");
+    }
+
+    @Test
+    void givenTimesThatHavePassedInALog_whenImported_thenOnlyTheLastOfEachKeyCounts()
+            throws IOException {
+        Path log =
+                log(
+                        "SET session x PXAT 1000",
+                        "PEXPIREAT session 4000000000000 GT",
+                        "SET counter 1",
+                        "EXPIREAT counter 1",
+                        "INCR counter",
+                        "SETEX old 100000 x",
+                        "HSETEX h PXAT 1000 FIELDS 3 a 1 b 2 c 3",
+                        "HPEXPIREAT h 4000000000000 FIELDS 1 a",
+                        "HPERSIST h FIELDS 1 b",
+                        "MULTI",
+                        "SET torn 1");
+
+        assertThat(target.clusterctl(0, "import", log))
+                .contains("ends within a command or transaction");
+
+        assertThat(target.contents()).containsOnlyKeys("session", "old", "h");
+        assertThat(target.run("PEXPIRETIME session")).isEqualTo("4000000000000");
+        assertThat(Long.parseLong(target.run("TTL old"))).isBetween(90_000L, 100_001L);
+        assertThat(target.run("HPEXPIRETIME h FIELDS 3 a b c")).isEqualTo("4000000000000\n-1\n-2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RENAME a b, different slots",
+        "SELECT 5, cluster-databases 6",
+        "JSON.SET j $ 1, --skip-modules",
+        "FLUSHALL, from elsewhere"
+    })
+    void givenACommandThatCannotBeReplayed_whenImported_thenNothingIsWritten(
+            String command, String why) throws IOException {
+        assertThat(target.clusterctl(4, "import", log("SET a 1", command, "SET c 1"), "--merge"))
+                .contains(why);
+        assertThat(target.contents()).isEmpty();
+    }
+
+    @Test
+    void givenOneDatabaseWithoutModules_whenImported_thenTheRestIsCounted() throws IOException {
+        Path log = log("SET a 1", "SELECT 5", "SET b 1", "JSON.SET j $ 1");
+
+        assertThat(target.clusterctl(0, "import", log, "--database", 5, "--skip-modules"))
+                .contains("2 left out");
+        assertThat(target.contents()).containsOnlyKeys("b");
+    }
+
+    @Test
+    void givenASourceWithTlsAndAUser_whenImported_thenItsOwnOptionsOpenIt() throws Exception {
+        var tls = new Authority(temp.resolve("ca")).issue("redis");
+        int port = Ports.free();
+        Flock source =
+                redis(
+                        Stream.concat(
+                                        Stream.of(
+                                                "--tls-port",
+                                                "" + port,
+                                                "--repl-diskless-sync",
+                                                "no"),
+                                        tls.serverOptions().stream())
+                                .toArray(String[]::new));
+        source.fill();
+        source.run(
+                "ACL SETUSER reader on >secret +ping +info +cluster|nodes +cluster|info +replconf +psync");
+        Path password = Files.writeString(temp.resolve("password"), "wrong\n");
+        Object[] command = {
+            "import",
+            "--from",
+            "127.0.0.1:" + port,
+            "--from-user",
+            "reader",
+            "--from-password-file",
+            password,
+            "--from-tls-ca",
+            tls.ca(),
+            "--from-tls-cert",
+            tls.certificate(),
+            "--from-tls-key",
+            tls.key()
+        };
+
+        target.clusterctl(7, command);
+        Files.writeString(password, "wrong\r\nsecret\r\n");
+        target.clusterctl(0, command);
+        assertThat(target.contents()).isEqualTo(source.contents());
+    }
+
+    @Test
+    void givenDunlinAsTheSource_whenFollowedUntilQuiet_thenRedisHasItsData() throws IOException {
+        target.fill();
+
+        target.clusterctl(2, "import", "--from", target.address(), "--flush", "--yes");
+        cluster.clusterctl(0, "import", "--from", target.address(), "--until-quiet", 0);
+        assertThat(cluster.contents()).isNotEmpty().isEqualTo(target.contents());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"noeviction", "allkeys-lru"})
+    void givenATargetThatIsTooSmall_whenImported_thenThatIsAFailure(String policy)
+            throws Exception {
+        Flock small = redis("--maxmemory", "3mb", "--maxmemory-policy", policy);
+
+        assertThat(small.clusterctl(1, "import", log("SETRANGE a 4000000 x", "SET b 1")))
+                .contains("a part of the data", "raise maxmemory");
+    }
+
+    @Test
+    void givenABusyCluster_whenFollowedUntilSigterm_thenNoWriteIsLostOrRepeated() throws Exception {
+        cluster.fill();
+        Process process;
+        try (var writer =
+                new Writer(i ->
+                        cluster.run(
+                                "RPUSH l" + i % 50 + " " + i, "EXPIRE l" + i % 50 + " 100000"))) {
+            process = follow(cluster);
+            cluster.each("FUNCTION", "DELETE", "lib");
+            writer.awaitMore();
+        }
+        process.destroy();
+
+        assertThat(ending(process, 0)).contains("clients can switch now").doesNotContain("warning");
+        assertThat(target.contents()).isEqualTo(cluster.contents());
+        assertThat(target.each("FUNCTION", "LIST")).containsOnly("");
+    }
+
+    @Test
+    void givenASourceThatDies_whenFollowed_thenItFailsAndWhatArrivedCanBeUsed() throws Exception {
+        Flock source = redis();
+        source.fill();
+        Map<String, String> before = source.contents();
+        Process process = follow(source);
+        source.close();
+
+        assertThat(ending(process, 1, 4)).contains(source.address(), "--release-times");
+        target.clusterctl(0, "import", "--release-times");
+        assertThat(target.contents()).isEqualTo(before);
+    }
+
+    private Process follow(Flock source) throws Exception {
+        Process process =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                ClusterCtl.class.getName(),
+                                "import",
+                                "--from",
+                                source.address(),
+                                "--follow",
+                                "--seed",
+                                target.address())
+                        .redirectErrorStream(true)
+                        .redirectOutput(temp.resolve("output").toFile())
+                        .start();
+        open.add(process::destroyForcibly);
+        Await.until(
+                "it is in sync",
+                Flock.DEADLINE_MS,
+                () ->
+                        !process.isAlive()
+                                || Files.readString(temp.resolve("output")).contains("in sync"));
+        return process;
+    }
+
+    private String ending(Process process, Integer... statuses) throws Exception {
+        assertThat(process.waitFor(Flock.DEADLINE_MS, TimeUnit.MILLISECONDS)).isTrue();
+        String output = Files.readString(temp.resolve("output"));
+        assertThat(process.exitValue()).as(output).isIn(List.of(statuses));
+        return output;
+    }
+}
