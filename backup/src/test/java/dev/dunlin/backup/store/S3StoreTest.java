@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dunlin.backup.run.Trouble;
+import dev.dunlin.backup.store.FaultyFront.Fault;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// With `-Ds3.port=PORT`, a real server on this machine takes the place of [FakeS3]; docs/backup.md says how to start it.
+class S3StoreTest {
+    static final String KEY_ID = "dunlin-test";
+    private static final @Nullable Integer REAL_PORT = Integer.getInteger("s3.port");
+
+    @AutoClose private final FaultyFront front;
+    @AutoClose private final S3Store store;
+    private final Path temp;
+    private final byte[] twoParts = new byte[(int) S3Upload.partBytes(0) + 1];
+
+    S3StoreTest(@TempDir Path temp) throws IOException {
+        this.temp = temp;
+        front = new FaultyFront(REAL_PORT == null ? new FakeS3() : FaultyFront.real(REAL_PORT));
+        store = open("s3://safe/a b+c/" + temp.getFileName() + "/", KEY_ID);
+    }
+
+    private S3Store open(String url, String keyId) throws IOException {
+        return new S3Store(
+                url,
+                front.endpoint(),
+                Map.of("AWS_ACCESS_KEY_ID", keyId, "AWS_SECRET_ACCESS_KEY", KEY_ID),
+                temp);
+    }
+
+    private void put(String path, byte[] content) throws IOException {
+        try (var upload = store.write(path)) {
+            upload.write(content, 0, content.length);
+            upload.commit();
+        }
+    }
+
+    private List<?> uploadsOf(String path) throws IOException {
+        return store.call(
+                        "list",
+                        path,
+                        s3 ->
+                                s3.listMultipartUploads(
+                                        request -> request.bucket("safe").prefix(store.key(path))))
+                .uploads();
+    }
+
+    @Test
+    void givenSlowDownsErrorsAndBrokenConnections_whenWrittenAndRead_thenTheBytesAreTheSame()
+            throws IOException {
+        new Random(1).nextBytes(twoParts);
+        // The four requests of the upload each fail once.
+        for (Fault fault :
+                List.of(
+                        Fault.SLOW_DOWN,
+                        Fault.SLOW_DOWN,
+                        Fault.INTERNAL_ERROR,
+                        Fault.ERROR_WITH_STATUS_200)) {
+            front.faults.addAll(List.of(fault, Fault.NONE));
+        }
+        put("b/file", twoParts);
+        front.faults.addAll(List.of(Fault.CUT_OFF, Fault.SLOW_DOWN, Fault.CUT_OFF));
+
+        try (InputStream in = store.read("b/file")) {
+            assertThat(Arrays.mismatch(in.readAllBytes(), twoParts)).isEqualTo(-1);
+        }
+        assertThat(front.faults).isEmpty();
+    }
+
+    @Test
+    void givenAStoreThatFillsUp_whenWritten_thenNoPartsAreLeft() throws IOException {
+        front.faults.addAll(List.of(Fault.NONE, Fault.NONE, Fault.FULL));
+
+        assertThatThrownBy(() -> put("b/file", twoParts))
+                .hasMessageContaining("b/file: QuotaExceeded");
+        assertThat(uploadsOf("b/file")).isEmpty();
+        assertThat(store.list("b/")).isEmpty();
+    }
+
+    @Test
+    void givenTheUploadOfAKilledBackup_whenDeleted_thenItsPartsGoAndOtherFilesStay()
+            throws IOException {
+        put("b/notes", new byte[3]);
+        put("b/shard-0", new byte[1]);
+        store.call(
+                "write",
+                "",
+                s3 ->
+                        s3.createMultipartUpload(
+                                request -> request.bucket("safe").key(store.key("b/shard-1"))));
+        assertThat(uploadsOf("b/shard-1")).hasSize(1);
+
+        store.delete("b/", name -> name.startsWith("shard"));
+
+        assertThat(store.list("b/")).isEqualTo(Map.of("notes", 3L));
+        // MinIO lists no uploads by folder, so there they stay until it expires them itself.
+        assertThat(uploadsOf("b/")).isEmpty();
+    }
+
+    @Test
+    void givenMoreFoldersThanAPageHolds_whenListed_thenAllAreThere() throws IOException {
+        int folders = REAL_PORT == null ? 5 : 1005;
+        for (int i = 0; i < folders; i++) {
+            put(i + "/file", new byte[1]);
+        }
+
+        assertThat(store.list("")).hasSize(folders).containsKey("4/");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "s3://safe, stranger, DENIED",
+        "s3://missing, dunlin-test, NOT_FOUND",
+        "s3://safe, '', USAGE",
+        "gs://safe, dunlin-test, USAGE"
+    })
+    void givenAWrongKeyOrPlace_whenListed_thenTheKindOfTroubleSaysSo(
+            String url, String keyId, Trouble.Kind kind) {
+        assertThatThrownBy(
+                        () -> {
+                            try (var other = open(url, keyId)) {
+                                other.list("");
+                            }
+                        })
+                .isInstanceOfSatisfying(
+                        Trouble.class, trouble -> assertThat(trouble.kind()).isEqualTo(kind));
+    }
+
+    @Test
+    void givenAllPartsThatS3Allows_whenAdded_thenEachIsWithinItsLimitsAndTheyHoldTerabytes() {
+        var sizes = IntStream.range(0, 10_000).mapToLong(S3Upload::partBytes).summaryStatistics();
+
+        assertThat(List.of(sizes.getMin(), sizes.getMax()))
+                .allMatch(bytes -> bytes >= 5L << 20 && bytes <= 5L << 30);
+        assertThat(sizes.getSum()).isBetween(3L << 40, 5L << 40);
+    }
+}
