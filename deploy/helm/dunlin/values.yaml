@@ -125,6 +125,50 @@ persistence:
   # -- What happens to the volumes when a StatefulSet is deleted: Retain or Delete.
   whenDeleted: Retain
 
+backup:
+  # -- When to back up all data, as a cron schedule such as "0 2 * * *"; empty means never.
+  schedule: ""
+  # -- How many of the newest backups stay. If this and `keepDays` are 0, all do.
+  keep: 7
+  # -- Backups that are younger than so many days stay as well.
+  keepDays: 0
+  # -- Instead of `s3`: a PersistentVolumeClaim for the backups of this release alone.
+  existingClaim: ""
+  s3:
+    # -- Where the backups of this release alone go, as s3://BUCKET/PREFIX.
+    url: ""
+    # -- URL of an S3-compatible server; empty means Amazon S3.
+    endpoint: ""
+    # -- Region of the bucket.
+    region: us-east-1
+    # -- A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+    existingSecret: ""
+    # -- A Secret whose ca.crt has the authority of the server's certificate; empty means the public authorities.
+    caSecret: ""
+  # -- Resources of the pods that back up, restore and import. Half of the memory limit is their Java heap.
+  resources:
+    requests:
+      cpu: 500m
+      memory: 256Mi
+    limits:
+      memory: 1Gi
+
+# Each of these two makes a Job that runs once. Empty the value afterwards: Kubernetes refuses upgrades that change a Job, and Helm runs a
+# deleted one again.
+restore:
+  # -- Name of the backup to restore from the place under `backup`, or `newest`.
+  backup: ""
+  # -- Further options of `clusterctl restore`. A cluster that has keys is refused without [--merge] or [--flush, --yes].
+  args: []
+
+import:
+  # -- Arguments of `clusterctl import`, such as [--from=redis.old:6379, --follow] or [/files/dump.rdb].
+  args: []
+  # -- A PersistentVolumeClaim that appears as /files.
+  existingClaim: ""
+  # -- A Secret that appears as /etc/peer, for options such as --from-password-file=/etc/peer/password.
+  existingSecret: ""
+
 controlPlane:
   # -- Run the control plane, which forms the cluster and changes it. Without it the pods wait to be joined by hand.
   enabled: true

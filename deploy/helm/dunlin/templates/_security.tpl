@@ -73,7 +73,7 @@ Defaults are repeated here: after `helm upgrade --reuse-values` from an older ch
 {{- include "dunlin.directives" (dict "root" . "secret" true) -}}
 {{- end -}}
 
-{{/* The files in /etc/secrets of a `component` (node, control-plane or test), as a list of Secret, key and file name. */}}
+{{/* The files in /etc/secrets of a `component` (node, control-plane or a client), as a list of Secret, key and file name. */}}
 {{- define "dunlin.secretFiles" -}}
 {{- $node := eq .component "node" -}}
 {{- $files := list -}}
@@ -171,7 +171,7 @@ Defaults are repeated here: after `helm upgrade --reuse-values` from an older ch
 {{- end }}
 {{- end -}}
 
-{{/* How the control plane and `helm test` log in at the nodes. */}}
+{{/* How the control plane, Jobs and `helm test` log in at the nodes. */}}
 {{- define "dunlin.loginArgs" -}}
 {{- if include "dunlin.auth" . }}
 - --password-file

@@ -21,6 +21,8 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.rbac.Role;
@@ -45,27 +47,19 @@ final class Chart {
     static final String NAMESPACE = "shop";
 
     private static final Map<String, Class<? extends HasMetadata>> KINDS =
-            Map.of(
-                    "v1/ConfigMap",
-                    ConfigMap.class,
-                    "v1/Secret",
-                    Secret.class,
-                    "v1/Service",
-                    Service.class,
-                    "v1/ServiceAccount",
-                    ServiceAccount.class,
-                    "apps/v1/StatefulSet",
-                    StatefulSet.class,
-                    "v1/Pod",
-                    Pod.class,
-                    "rbac.authorization.k8s.io/v1/Role",
-                    Role.class,
-                    "rbac.authorization.k8s.io/v1/RoleBinding",
-                    RoleBinding.class,
-                    "networking.k8s.io/v1/NetworkPolicy",
-                    NetworkPolicy.class,
-                    "policy/v1/PodDisruptionBudget",
-                    PodDisruptionBudget.class);
+            Map.ofEntries(
+                    Map.entry("batch/v1/CronJob", CronJob.class),
+                    Map.entry("batch/v1/Job", Job.class),
+                    Map.entry("v1/ConfigMap", ConfigMap.class),
+                    Map.entry("v1/Secret", Secret.class),
+                    Map.entry("v1/Service", Service.class),
+                    Map.entry("v1/ServiceAccount", ServiceAccount.class),
+                    Map.entry("apps/v1/StatefulSet", StatefulSet.class),
+                    Map.entry("v1/Pod", Pod.class),
+                    Map.entry("rbac.authorization.k8s.io/v1/Role", Role.class),
+                    Map.entry("rbac.authorization.k8s.io/v1/RoleBinding", RoleBinding.class),
+                    Map.entry("networking.k8s.io/v1/NetworkPolicy", NetworkPolicy.class),
+                    Map.entry("policy/v1/PodDisruptionBudget", PodDisruptionBudget.class));
 
     /// Kinds that other projects add to Kubernetes. Their fields are not checked.
     private static final Set<String> CUSTOM_KINDS =

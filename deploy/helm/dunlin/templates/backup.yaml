@@ -1,0 +1,36 @@
+{{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
+{{- $backup := .Values.backup | default dict }}
+{{- $caSecret := ($backup.s3).caSecret }}
+{{- if and (.Values.restore).backup (.Values.import).args }}
+{{- fail "restore.backup and import.args would write at the same time: set one of them." }}
+{{- end }}
+{{- if $backup.schedule }}
+{{- $args := list (include "dunlin.backupPlace" .) (printf "--keep=%d" (dig "keep" 7 $backup | int)) (printf "--keep-days=%d" (int $backup.keepDays)) }}
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: {{ include "dunlin.fullname" . }}-backup
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "dunlin.labels" . | nindent 4 }}
+    app.kubernetes.io/component: backup
+spec:
+  schedule: {{ $backup.schedule | quote }}
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      backoffLimit: 2
+      # A pod that never starts must not hold up all later backups.
+      activeDeadlineSeconds: 43200
+      template:
+        {{- include "dunlin.dataPod" (dict "root" . "command" "backup" "args" $args "claim" $backup.existingClaim "secret" $caSecret) | nindent 8 }}
+{{- end }}
+{{- with (.Values.restore).backup }}
+{{- $from := printf "%s/%s" (include "dunlin.backupPlace" $) . | trimSuffix "/newest" }}
+---
+{{ include "dunlin.dataJob" (dict "root" $ "command" "restore" "args" (prepend ($.Values.restore.args | default list) $from) "claim" $backup.existingClaim "secret" $caSecret) }}
+{{- end }}
+{{- with (.Values.import).args }}
+---
+{{ include "dunlin.dataJob" (dict "root" $ "command" "import" "args" . "claim" $.Values.import.existingClaim "secret" $.Values.import.existingSecret) }}
+{{- end }}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The CronJob that backs up, and the Jobs that restore and import.
+class ChartBackupTest {
+    @Test
+    void givenAScheduleAndABucket_whenRendered_thenThePodHasBothLogins() throws IOException {
+        var chart =
+                Chart.strict(
+                        Chart.helm("secure.yaml")
+                                .set("backup.schedule", "0 2 * * *")
+                                .set("backup.s3.url", "s3://safe/orders/")
+                                .set("backup.s3.existingSecret", "keys")
+                                .set("backup.s3.caSecret", "store-ca")
+                                .call());
+        PodSpec pod =
+                chart.named(CronJob.class, "orders-db-dunlin-backup")
+                        .getSpec()
+                        .getJobTemplate()
+                        .getSpec()
+                        .getTemplate()
+                        .getSpec();
+
+        assertThat(arguments(pod))
+                .startsWith("backup", "s3://safe/orders", "--keep=7")
+                .contains("--password-file", "--node-tls-ca");
+        assertThat(pod.getContainers().getFirst().getEnvFrom())
+                .map(from -> from.getSecretRef().getName())
+                .containsExactly("keys");
+        assertThat(chart.all(Job.class)).isEmpty();
+    }
+
+    @Test
+    void givenARestore_whenAnotherValueChanges_thenItIsTheSameJob() throws IOException {
+        var helm =
+                Chart.helm("default.yaml")
+                        .set("backup.existingClaim", "safe")
+                        .set("restore.backup", "newest");
+        Job job = job(helm);
+
+        assertThat(arguments(job.getSpec().getTemplate().getSpec()))
+                .startsWith("restore", "/backups")
+                .doesNotContain("--flush");
+        assertThat(job(helm.set("image.tag", "next")).getMetadata().getName())
+                .isEqualTo(job.getMetadata().getName());
+    }
+
+    @Test
+    void givenAnImport_whenRendered_thenItNeedsNoPlaceForBackups() throws IOException {
+        Job job =
+                job(
+                        Chart.helm("default.yaml")
+                                .set("import.args[0]", "/files/dump.rdb")
+                                .set("import.existingClaim", "old"));
+
+        assertThat(arguments(job.getSpec().getTemplate().getSpec()))
+                .startsWith("import", "/files/dump.rdb");
+    }
+
+    @Test
+    void givenNoPlaceOrNoCredentials_whenRendered_thenTheValueIsNamed() {
+        var helm = Chart.helm("default.yaml").set("backup.schedule", "@daily");
+
+        assertThatThrownBy(helm::call).hasMessageContaining("backup.existingClaim");
+        assertThatThrownBy(helm.set("backup.s3.url", "s3://safe")::call)
+                .hasMessageContaining("backup.s3.existingSecret");
+    }
+
+    private static Job job(HelmTemplate helm) throws IOException {
+        return Chart.strict(helm.call()).all(Job.class).getFirst();
+    }
+
+    /// {@return the arguments of clusterctl} Also checks that each volume is mounted.
+    private static List<String> arguments(PodSpec pod) {
+        var container = pod.getContainers().getFirst();
+        assertThat(container.getVolumeMounts())
+                .map(mount -> mount.getName())
+                .isEqualTo(pod.getVolumes().stream().map(volume -> volume.getName()).toList());
+        return container.getArgs().subList(1, container.getArgs().size());
+    }
+}
