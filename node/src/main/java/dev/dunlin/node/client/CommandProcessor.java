@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
@@ -32,6 +34,9 @@ import org.slf4j.LoggerFactory;
 /// Thread: owned by the node's loop.
 public final class CommandProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(CommandProcessor.class);
+
+    /// How many keys are loaded ahead besides the first of each request. More would push each other out of the cache.
+    private static final int FURTHER_KEYS_MAX = 1024;
 
     private final NodeLoop loop;
     private final CommandTable table;
@@ -101,7 +106,7 @@ public final class CommandProcessor {
         this.table = table;
         this.runner = runner;
         this.ctx = runner.context();
-        this.ahead = new KeysAhead(ctx.keyspace(), Requests.BATCH_MAX);
+        this.ahead = new KeysAhead(ctx.keyspace(), Requests.BATCH_MAX + FURTHER_KEYS_MAX);
         this.args = args;
         this.stats = stats;
         this.settings = settings;
@@ -279,18 +284,44 @@ public final class CommandProcessor {
         }
     }
 
-    /// Loads the memory that the requests will need into the processor's cache. A single request would gain nothing, because
+    /// Loads the memory that the requests will need into the processor's cache. A single key would gain nothing, because
     /// there is nothing else to load at the same time.
     private void lookAhead(int count) {
-        if (count == 1) {
+        if (count == 1 && !hasFurtherKeys(0)) {
             return;
         }
+        int room = FURTHER_KEYS_MAX;
         for (int i = 0; i < count; i++) {
             if (slots[i] >= 0) {
                 ahead.add(databases[i], slots[i], hashes[i]);
             }
+            if (hasFurtherKeys(i)) {
+                room -= addFurtherKeys(i, room);
+            }
         }
         ahead.load();
+    }
+
+    private boolean hasFurtherKeys(int request) {
+        Command row = rows[request];
+        return slots[request] >= 0 && row != null && row.lastKey() == -1;
+    }
+
+    /// {@return how many it has added} They share the slot of the first key, or the command will be refused.
+    private int addFurtherKeys(int request, int keysMax) {
+        Command row = requireNonNull(rows[request]);
+        int end = requests.firstArgument(request + 1);
+        int added = 0;
+        for (int key = requests.firstArgument(request) + row.firstKey() + row.keyStep();
+                key < end && added < keysMax;
+                key += row.keyStep()) {
+            ahead.add(
+                    databases[request],
+                    slots[request],
+                    ctx.keyspace().hash(requests.address(key), requests.bytes(key)));
+            added++;
+        }
+        return added;
     }
 
     /// Runs the requests from `first` to `end` of the batch.
@@ -313,8 +344,7 @@ public final class CommandProcessor {
         for (int i = first; i < end; i++) {
             requests.bindTo(args, i);
             if (slots[i] >= 0) {
-                args.know(
-                        java.util.Objects.requireNonNull(rows[i]).firstKey(), hashes[i], slots[i]);
+                args.know(requireNonNull(rows[i]).firstKey(), hashes[i], slots[i]);
             }
             if (mustRunInTask(client, rows[i])) {
                 continueInTask(client);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.keyspace;
 
+import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.Memory;
 
@@ -40,23 +41,40 @@ public final class KeysAhead {
 
     /// Loads what finding and reading the keys of the batch will need, and begins the next batch.
     public void load() {
-        load(buckets);
-        for (int i = 0; i < count; i++) {
-            entries[i] = index.candidate(buckets[i], hashes[i]);
+        int found = 0;
+        // Each round goes on with the keys that were not in a full bucket.
+        while (count > 0) {
+            load(buckets, count);
+            int left = 0;
+            for (int i = 0; i < count; i++) {
+                long entry = index.candidate(buckets[i], hashes[i]);
+                long overflow = entry == 0 ? index.overflow(buckets[i]) : 0;
+                if (entry != 0) {
+                    entries[found++] = entry;
+                } else if (overflow != 0) {
+                    hashes[left] = hashes[i];
+                    buckets[left++] = overflow;
+                }
+            }
+            count = left;
         }
-        load(entries);
-        count = 0;
+        load(entries, found);
+        int sum = 0;
+        for (int i = 0; i < found; i++) {
+            sum += Entry.loadRest(entries[i]);
+        }
+        loaded += sum;
     }
 
     /// Loads only the buckets, which is all that adding new keys will need, and begins the next batch.
     public void loadBuckets() {
-        load(buckets);
+        load(buckets, count);
         count = 0;
     }
 
-    private void load(long[] addresses) {
+    private void load(long[] addresses, int length) {
         int sum = 0;
-        for (int i = 0; i < count; i++) {
+        for (int i = 0; i < length; i++) {
             sum += Memory.getByte(addresses[i]);
         }
         loaded += sum;

@@ -26,6 +26,7 @@ public final class Entry {
     static final int LONG_HEADER_BYTES = 16;
     static final int EXPIRY_BYTES = 12;
 
+    private static final int CACHE_LINE_BYTES = 64;
     private static final int KIND_MASK = 0x0F;
     private static final int EXPIRES_FLAG = 0x10;
     private static final int LONG_FLAG = 0x20;
@@ -46,6 +47,15 @@ public final class Entry {
     /// {@return bytes of the entry at `entry`}
     public static long bytes(long entry) {
         return bytes(keyBytes(entry), valueBytes(entry), expires(entry));
+    }
+
+    /// Brings the second and third cache line of an entry into the processor's cache, if it has them.
+    ///
+    /// @return a number without meaning, which the caller must use
+    public static int loadRest(long entry) {
+        long last = bytes(entry) - 1;
+        return Memory.getByte(entry + Math.min(last, CACHE_LINE_BYTES))
+                + Memory.getByte(entry + Math.min(last, 2 * CACHE_LINE_BYTES));
     }
 
     /// Writes the header of a new entry. The caller fills in key, value and expiry.

@@ -70,6 +70,9 @@ public final class HashIndex {
 
     private int locatedSlot;
 
+    @SuppressWarnings("UnusedVariable") // Written, so that the loads are not optimised away.
+    private int loaded;
+
     /// @param seed of the hash of keys; random in production, so that clients cannot construct keys that collide
     public HashIndex(Allocator allocator, long seed) {
         this.allocator = allocator;
@@ -123,8 +126,13 @@ public final class HashIndex {
         return bucketCount(root) == 0 ? 0 : bucketOf(root, hash);
     }
 
-    /// {@return the address of the first entry in this bucket that may have a key of this hash, or of the bucket itself when
-    /// there is none}
+    /// {@return the address of the bucket that continues a full one, or 0}
+    public long overflow(long bucket) {
+        int next = Memory.getInt(bucket + OVERFLOW_OFFSET);
+        return next == Allocator.NULL ? 0 : allocator.address(next);
+    }
+
+    /// {@return the address of the first entry in this bucket that may have a key of this hash, or 0}
     public long candidate(long bucket, long hash) {
         long pattern = tagOf(hash) * ONES;
         long match = zeroBytes(Memory.getLong(bucket) ^ pattern);
@@ -134,7 +142,7 @@ public final class HashIndex {
         } else {
             match = zeroBytes((Memory.getInt(bucket + 8) ^ pattern) | 0xFFFF_FFFF_0000_0000L);
             if (match == 0) {
-                return bucket;
+                return 0;
             }
             slot = 8 + (Long.numberOfTrailingZeros(match) >>> 3);
         }
@@ -260,8 +268,24 @@ public final class HashIndex {
             return 0;
         }
         int bits = coveredBits(bucketCount, cursor);
-        forEachInChain(bucketAddress(root, (int) cursor & bits), visitor);
-        return cursorBehind(cursor, bits);
+        long chain = bucketAddress(root, (int) cursor & bits);
+        long next = cursorBehind(cursor, bits);
+        loaded += Memory.getByte(bucketAddress(root, (int) next & coveredBits(bucketCount, next)));
+        loadEntries(collect(chain));
+        forEachInChain(chain, visitor);
+        return next;
+    }
+
+    /// Brings the entries that [#collect] has found into the processor's cache, which then waits once for all of them.
+    private void loadEntries(int count) {
+        int sum = 0;
+        for (int i = 0; i < count; i++) {
+            sum += Memory.getByte(allocator.address(scratch[i]));
+        }
+        for (int i = 0; i < count; i++) {
+            sum += Entry.loadRest(allocator.address(scratch[i]));
+        }
+        loaded += sum;
     }
 
     /// {@return a mask of the cursor's bits that choose the bucket}
@@ -524,6 +548,7 @@ public final class HashIndex {
         int half = Integer.highestOneBit(fresh);
         long source = bucketAddress(root, fresh - half);
         int count = collect(source);
+        loadEntries(count);
         freeOverflow(source);
         Memory.fill(source, BUCKET_BYTES, (byte) 0);
         for (int i = 0; i < count; i++) {

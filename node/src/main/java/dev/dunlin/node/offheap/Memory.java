@@ -6,10 +6,12 @@ import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
 
+import io.netty.util.internal.PlatformDependent;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Objects;
 
 /// Native memory by raw address. This is the only class that reads and writes bytes outside the Java heap.
 ///
@@ -30,6 +32,13 @@ public final class Memory {
 
     private static final int SHORT_COPY_BYTES_MAX = 4 * Long.BYTES;
 
+    /// Whether Netty's raw access can be used. The same access through a segment is some twenty calls deep, which is slow until it is compiled,
+    /// and slow to compile (ADR 15).
+    private static final boolean RAW =
+            PlatformDependent.hasUnsafe()
+                    && PlatformDependent.isUnaligned()
+                    && !PlatformDependent.BIG_ENDIAN_NATIVE_ORDER;
+
     private Memory() {}
 
     @SuppressWarnings("restricted") // The whole point: see the class comment.
@@ -38,35 +47,51 @@ public final class Memory {
     }
 
     public static byte getByte(long address) {
-        return ALL.get(JAVA_BYTE, address);
+        return RAW ? PlatformDependent.getByte(address) : ALL.get(JAVA_BYTE, address);
     }
 
     public static void putByte(long address, byte value) {
-        ALL.set(JAVA_BYTE, address, value);
+        if (RAW) {
+            PlatformDependent.putByte(address, value);
+        } else {
+            ALL.set(JAVA_BYTE, address, value);
+        }
     }
 
     public static short getShort(long address) {
-        return ALL.get(I16, address);
+        return RAW ? PlatformDependent.getShort(address) : ALL.get(I16, address);
     }
 
     public static void putShort(long address, short value) {
-        ALL.set(I16, address, value);
+        if (RAW) {
+            PlatformDependent.putShort(address, value);
+        } else {
+            ALL.set(I16, address, value);
+        }
     }
 
     public static int getInt(long address) {
-        return ALL.get(I32, address);
+        return RAW ? PlatformDependent.getInt(address) : ALL.get(I32, address);
     }
 
     public static void putInt(long address, int value) {
-        ALL.set(I32, address, value);
+        if (RAW) {
+            PlatformDependent.putInt(address, value);
+        } else {
+            ALL.set(I32, address, value);
+        }
     }
 
     public static long getLong(long address) {
-        return ALL.get(I64, address);
+        return RAW ? PlatformDependent.getLong(address) : ALL.get(I64, address);
     }
 
     public static void putLong(long address, long value) {
-        ALL.set(I64, address, value);
+        if (RAW) {
+            PlatformDependent.putLong(address, value);
+        } else {
+            ALL.set(I64, address, value);
+        }
     }
 
     /// {@return a buffer of the `bytes` bytes from `address` on, for code that accepts only buffers; it does not keep the memory
@@ -79,6 +104,8 @@ public final class Memory {
     public static void copy(long source, long target, long bytes) {
         if (bytes <= SHORT_COPY_BYTES_MAX) {
             copyShort(source, target, bytes);
+        } else if (RAW) {
+            PlatformDependent.copyMemory(source, target, bytes);
         } else {
             MemorySegment.copy(ALL, source, ALL, target, bytes);
         }
@@ -122,17 +149,31 @@ public final class Memory {
 
     /// Copies `bytes` bytes of native memory into `target`, from `targetIndex` on.
     public static void copyOut(long source, byte[] target, int targetIndex, int bytes) {
-        MemorySegment.copy(ALL, JAVA_BYTE, source, target, targetIndex, bytes);
+        if (RAW) {
+            Objects.checkFromIndexSize(targetIndex, bytes, target.length);
+            PlatformDependent.copyMemory(source, target, targetIndex, bytes);
+        } else {
+            MemorySegment.copy(ALL, JAVA_BYTE, source, target, targetIndex, bytes);
+        }
     }
 
     /// Copies `bytes` bytes of `source`, from `sourceIndex` on, into native memory.
     public static void copyIn(byte[] source, int sourceIndex, long target, int bytes) {
-        MemorySegment.copy(source, sourceIndex, ALL, JAVA_BYTE, target, bytes);
+        if (RAW) {
+            Objects.checkFromIndexSize(sourceIndex, bytes, source.length);
+            PlatformDependent.copyMemory(source, sourceIndex, target, bytes);
+        } else {
+            MemorySegment.copy(source, sourceIndex, ALL, JAVA_BYTE, target, bytes);
+        }
     }
 
     /// Sets `bytes` bytes from `address` on to `value`.
     public static void fill(long address, long bytes, byte value) {
-        ALL.asSlice(address, bytes).fill(value);
+        if (RAW) {
+            PlatformDependent.setMemory(address, bytes, value);
+        } else {
+            ALL.asSlice(address, bytes).fill(value);
+        }
     }
 
     /// {@return a negative number, 0 or a positive number, as the left range sorts before, equals or sorts after the right one;
@@ -141,8 +182,8 @@ public final class Memory {
         int shared = Math.min(leftBytes, rightBytes);
         int i = 0;
         for (; i + 8 <= shared; i += 8) {
-            long ofLeft = ALL.get(I64, left + i);
-            long ofRight = ALL.get(I64, right + i);
+            long ofLeft = getLong(left + i);
+            long ofRight = getLong(right + i);
             if (ofLeft != ofRight) {
                 return Long.compareUnsigned(Long.reverseBytes(ofLeft), Long.reverseBytes(ofRight));
             }
@@ -160,12 +201,12 @@ public final class Memory {
     public static boolean equal(long left, long right, int bytes) {
         int i = 0;
         for (; i + 8 <= bytes; i += 8) {
-            if (ALL.get(I64, left + i) != ALL.get(I64, right + i)) {
+            if (getLong(left + i) != getLong(right + i)) {
                 return false;
             }
         }
         for (; i < bytes; i++) {
-            if (ALL.get(JAVA_BYTE, left + i) != ALL.get(JAVA_BYTE, right + i)) {
+            if (getByte(left + i) != getByte(right + i)) {
                 return false;
             }
         }

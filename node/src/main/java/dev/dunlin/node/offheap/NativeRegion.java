@@ -10,6 +10,9 @@ package dev.dunlin.node.offheap;
 public final class NativeRegion implements AutoCloseable {
     private static final int PROT_READ_WRITE = 1 | 2;
     private static final int MADV_DONTNEED = 4;
+    private static final int MADV_HUGEPAGE = 14;
+    private static final int MADV_NOHUGEPAGE = 15;
+    private static final boolean MAC = System.getProperty("os.name", "").startsWith("Mac");
     private static final long MAP_FAILED = -1;
 
     private static final CLibrary.Function MMAP = CLibrary.function("mmap");
@@ -29,8 +32,8 @@ public final class NativeRegion implements AutoCloseable {
     ///
     /// @throws OutOfMemoryError when the system refuses, for example under a strict overcommit policy
     public static NativeRegion reserve(long bytes) {
-        boolean mac = System.getProperty("os.name", "").startsWith("Mac");
-        int privateAnonymousNoReserve = mac ? 0x2 | 0x1000 | 0x40 : 0x2 | 0x20 | 0x4000;
+
+        int privateAnonymousNoReserve = MAC ? 0x2 | 0x1000 | 0x40 : 0x2 | 0x20 | 0x4000;
         long address = MMAP.call(0, bytes, PROT_READ_WRITE, privateAnonymousNoReserve, -1, 0);
         if (address == MAP_FAILED) {
             throw new OutOfMemoryError(
@@ -54,6 +57,13 @@ public final class NativeRegion implements AutoCloseable {
     /// Gives the pages of a page-aligned range back to the system; they read as zero when touched again (on Linux).
     public void release(long fromAddress, long rangeBytes) {
         MADVISE.call(fromAddress, rangeBytes, MADV_DONTNEED);
+    }
+
+    /// Says whether the system should use huge pages for what is touched next in a page-aligned range. Only Linux does; a refusal costs speed only.
+    void preferHugePages(long fromAddress, long rangeBytes, boolean huge) {
+        if (!MAC) {
+            MADVISE.call(fromAddress, rangeBytes, huge ? MADV_HUGEPAGE : MADV_NOHUGEPAGE);
+        }
     }
 
     @Override

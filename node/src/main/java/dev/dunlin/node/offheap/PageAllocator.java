@@ -17,6 +17,7 @@ final class PageAllocator {
     private static final int RELEASE_PAGES_MIN = 64;
 
     private final NativeRegion region;
+    private final HugePages hugePages;
     private final int pagesMax;
     private final TreeMap<Integer, Integer> freeByStart = new TreeMap<>();
 
@@ -36,6 +37,7 @@ final class PageAllocator {
 
     PageAllocator(NativeRegion region) {
         this.region = region;
+        this.hugePages = new HugePages(region.address(), region.bytes(), region::preferHugePages);
         this.pagesMax = (int) Math.min(Integer.MAX_VALUE, region.bytes() / PAGE_BYTES);
         // Page 0 is never handed out, so that reference 0 can mean "none".
         this.frontier = 1;
@@ -51,12 +53,14 @@ final class PageAllocator {
             }
             int start = frontier;
             frontier += pages;
+            hugePages.taken(address(start), address(frontier), address(pagesMax));
             markResident(start, pages);
             return start;
         }
         int start = (int) (long) fit;
         int runPages = (int) (fit >>> 32);
         removeFree(start, runPages);
+        hugePages.taken(address(start), address(start + pages), address(start + runPages));
         if (runPages > pages) {
             addFree(start + pages, runPages - pages);
         }
@@ -130,13 +134,18 @@ final class PageAllocator {
     }
 
     private void release(int start, int pages) {
-        region.release(region.address() + (long) start * PAGE_BYTES, (long) pages * PAGE_BYTES);
+        hugePages.released(address(start), address(start + pages));
+        region.release(address(start), (long) pages * PAGE_BYTES);
         for (int page = resident.nextSetBit(start);
                 page >= 0 && page < start + pages;
                 page = resident.nextSetBit(page + 1)) {
             resident.clear(page);
             residentPages--;
         }
+    }
+
+    private long address(int page) {
+        return region.address() + (long) page * PAGE_BYTES;
     }
 
     private void addFree(int start, int pages) {

@@ -439,13 +439,19 @@ public final class ReplyWriter {
 
     private void header(char type, long value) {
         ensure(NUMBER_BYTES_MAX);
-        put(type);
         if (value >= 0 && value < 10) {
-            Memory.putByte(at++, (byte) ('0' + value));
+            Memory.putInt(at, type | ('0' + (int) value) << 8 | CRLF << 16);
+            at += 4;
+        } else if (value >= 0 && value < 100) {
+            Memory.putLong(
+                    at,
+                    type | ('0' + value / 10) << 8 | ('0' + value % 10) << 16 | (long) CRLF << 24);
+            at += 5;
         } else {
+            put(type);
             at = Decimal.write(at, value);
+            crlf();
         }
-        crlf();
     }
 
     private void body(long address, int bytes) {

@@ -211,6 +211,28 @@ public final class RequestParser {
     ///
     /// @return false when the line is incomplete or wrong; when it is wrong, `error` is set
     private boolean line(long from, long to, String tooLong, String notANumber) {
+        // Nearly all numbers have one or two digits.
+        if (to - from >= Integer.BYTES) {
+            int word = Memory.getInt(from);
+            int first = (word & 0xFF) - '0';
+            int second = ((word >>> 8) & 0xFF) - '0';
+            if (first > 0 && first <= 9) {
+                if (second == '\r' - '0') {
+                    lineValue = first;
+                    lineEnd = from + 3;
+                    return true;
+                }
+                if (second >= 0 && second <= 9 && ((word >>> 16) & 0xFF) == '\r') {
+                    lineValue = first * 10L + second;
+                    lineEnd = from + 4;
+                    return true;
+                }
+            }
+        }
+        return anyLine(from, to, tooLong, notANumber);
+    }
+
+    private boolean anyLine(long from, long to, String tooLong, String notANumber) {
         long at = from;
         long value = 0;
         boolean negative = false;
