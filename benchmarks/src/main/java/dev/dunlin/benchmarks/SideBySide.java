@@ -10,6 +10,8 @@ import dev.dunlin.benchmarks.os.Machine;
 import dev.dunlin.benchmarks.os.Pinning;
 import dev.dunlin.benchmarks.run.ChurnResult;
 import dev.dunlin.benchmarks.run.ChurnTest;
+import dev.dunlin.benchmarks.run.ColdStartResult;
+import dev.dunlin.benchmarks.run.ColdStartTest;
 import dev.dunlin.benchmarks.run.DataSet;
 import dev.dunlin.benchmarks.run.Effort;
 import dev.dunlin.benchmarks.run.EvictionResult;
@@ -87,7 +89,8 @@ import picocli.CommandLine.Spec;
             "  bench --test load,aof                             coming back with five million keys; writes with fsync",
             "  bench --server a=redis-server --server b=redis-server --quick",
             "                                                    the null experiment: ratios must be near 1.00",
-            "  bench --valkey /opt/valkey/valkey-server          one more to be better than",
+            "  bench --beside valkey-9.1,redis-8.2               judged by the better of these programs",
+            "  bench --test start                                how long the first requests wait",
             "  bench --keep 2026-11-first-bar                    write results/kept/2026-11-first-bar.json"
         })
 public final class SideBySide implements Callable<Integer> {
@@ -100,8 +103,9 @@ public final class SideBySide implements Callable<Integer> {
     private static final String STALL_TYPES = "stall_types";
     private static final String EVICTION = "eviction";
     private static final String CHURN = "churn";
+    private static final String START = "start";
     private static final List<String> OTHER_TESTS =
-            List.of(MEMORY, MEMORY_TYPES, STALL, STALL_TYPES, EVICTION, CHURN);
+            List.of(MEMORY, MEMORY_TYPES, STALL, STALL_TYPES, EVICTION, CHURN, START);
 
     /// The names that `--test` takes.
     private static final class Tests extends ArrayList<String> {
@@ -127,6 +131,14 @@ public final class SideBySide implements Callable<Integer> {
                     "A server; may be repeated. It is started with redis-server's arguments (--port P --dir D ...)."
                             + " Default: redis=redis-server, then dunlin=./dunlin-node.")
     private List<String> servers = new ArrayList<>();
+
+    @Option(
+            names = "--beside",
+            paramLabel = "PROGRAM",
+            split = ",",
+            description =
+                    "Servers to measure instead of redis-server: programs on the PATH, or paths. Each is named after its file.")
+    private List<Path> beside = List.of();
 
     @Option(
             names = "--valkey",
@@ -356,6 +368,12 @@ public final class SideBySide implements Callable<Integer> {
             }
             report.churn(churn);
         }
+        List<ColdStartResult> starts = List.of();
+        if (asksFor(START)) {
+            var test = new ColdStartTest(pinning, effort);
+            starts = test.run(specs);
+            report.coldStart(starts, test.length());
+        }
         PersistenceResult persistence =
                 new PersistenceTests(specs, pinning, effort, report)
                         .run(this::asksFor, clients, pipelines);
@@ -370,13 +388,24 @@ public final class SideBySide implements Callable<Integer> {
                 longOperations,
                 eviction,
                 churn,
+                starts,
                 persistence);
     }
 
     private List<ServerSpec> serverSpecs() {
-        List<String> texts =
-                servers.isEmpty() ? List.of("redis=redis-server", "dunlin=./dunlin-node") : servers;
-        List<ServerSpec> specs = new ArrayList<>(texts.stream().map(ServerSpec::parse).toList());
+        List<ServerSpec> specs = new ArrayList<>();
+        beside.forEach(program ->
+                specs.add(
+                        new ServerSpec(
+                                String.valueOf(program.getFileName()),
+                                List.of(program.toString()))));
+        servers.forEach(text -> specs.add(ServerSpec.parse(text)));
+        if (specs.isEmpty()) {
+            specs.add(ServerSpec.parse("redis=redis-server"));
+        }
+        if (servers.isEmpty()) {
+            specs.add(ServerSpec.parse("dunlin=./dunlin-node"));
+        }
         if (valkey != null) {
             specs.add(specs.size() - 1, new ServerSpec("valkey", List.of(valkey.toString())));
         }

@@ -67,6 +67,38 @@ class SideBySideTest {
     }
 
     @Test
+    void givenAServerByName_whenItsStartIsMeasured_thenItsRequestsHaveWaitedSomeTime()
+            throws IOException {
+        Run run =
+                run(
+                        "--quick",
+                        "--pin",
+                        "none",
+                        "--wait",
+                        "0",
+                        "--rounds",
+                        "1",
+                        "--test",
+                        "start",
+                        "--beside",
+                        "redis-server",
+                        "--server",
+                        "other=" + REDIS,
+                        "--results",
+                        results.toString(),
+                        "--keep",
+                        "kept");
+
+        assertThat(run.exitCode).as(run.output).isZero();
+        JsonNode starts =
+                new ObjectMapper()
+                        .readTree(results.resolve("kept/kept.json").toFile())
+                        .at("/starts");
+        assertThat(starts.findValuesAsText("server")).containsExactly("redis-server", "other");
+        assertThat(starts.at("/0/p50Millis").asDouble()).isPositive();
+    }
+
+    @Test
     void givenAServerThatDoesNotStart_whenRun_thenItsOutputIsShown() {
         Run run = run("--pin", "none", "--server", "broken=sh -c echo");
 

@@ -4,8 +4,6 @@ package dev.dunlin.benchmarks.load;
 import dev.dunlin.benchmarks.os.Poller;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.charset.StandardCharsets;
 import org.HdrHistogram.Histogram;
 
 /// A client that sends one PING each millisecond whether or not the last one was answered.
@@ -14,12 +12,13 @@ import org.HdrHistogram.Histogram;
 /// that was late itself does not hide it. At most [#IN_FLIGHT_MAX] PINGs wait at a time; a longer stall fails the run.
 final class Probe {
     static final int IN_FLIGHT_MAX = 1 << 16;
-    private static final long PERIOD_NANOS = 1_000_000;
+    static final long PERIOD_NANOS = 1_000_000;
     private static final long LATENCY_MAX_NANOS = 120_000_000_000L;
-    private static final byte[] PING = "*1\r\n$4\r\nPING\r\n".getBytes(StandardCharsets.US_ASCII);
 
     private final Poller poller;
     private final int fd;
+    private final RequestBatch batch;
+    private final KeyNumbers numbers;
     private final MemorySegment request;
     private final ReplyReader replies = new ReplyReader("+", ReplyReader.ANY_LENGTH);
     private final Histogram latencies = new Histogram(LATENCY_MAX_NANOS, 3);
@@ -30,9 +29,17 @@ final class Probe {
     private long latestSendNanos;
 
     Probe(Poller poller, int port, int token) throws IOException {
+        this(poller, port, token, new Workload(Command.PING, 1, 1, 3, 1), KeyNumbers.inOrder(1));
+    }
+
+    /// Same, with another request whose reply is a status.
+    Probe(Poller poller, int port, int token, Workload workload, KeyNumbers numbers)
+            throws IOException {
         this.poller = poller;
-        request = poller.allocate(PING.length);
-        MemorySegment.copy(PING, 0, request, ValueLayout.JAVA_BYTE, 0, PING.length);
+        this.numbers = numbers;
+        batch = RequestBatch.of(workload);
+        request = poller.allocate(batch.size());
+        batch.copyTo(request);
         fd = poller.connect(port, token);
     }
 
@@ -47,7 +54,10 @@ final class Probe {
             if (sent - answered == IN_FLIGHT_MAX) {
                 throw new IOException("no PING was answered for " + IN_FLIGHT_MAX + " ms");
             }
-            if (poller.send(fd, request, 0, PING.length) != PING.length) {
+            for (int i = 0; i < batch.keys(); i++) {
+                batch.patch(request, i, numbers.next());
+            }
+            if (poller.send(fd, request, 0, batch.size()) != batch.size()) {
                 // Far more than IN_FLIGHT_MAX PINGs fit into a socket buffer,
                 // so a slow server is not the reason.
                 throw new IOException("a PING did not fit into the socket buffer");

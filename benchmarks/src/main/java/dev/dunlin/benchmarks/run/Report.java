@@ -6,6 +6,7 @@ import static java.util.Locale.ROOT;
 
 import dev.dunlin.benchmarks.load.Workload;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.List;
 
 /// Prints results as they come, in tables of fixed columns.
@@ -279,6 +280,38 @@ public final class Report {
                             result.residentBaseBytes() / 1e6,
                             result.excessPercent(),
                             result.seconds()));
+        }
+    }
+
+    /// The first seconds after a start: a line per server.
+    public void coldStart(List<ColdStartResult> results, Duration length) {
+        line("");
+        line(
+                format(
+                        ROOT,
+                        "start: 20,000 SET/s for the first %.1f s after the first PONG; waits from when each was due",
+                        length.toMillis() / 1e3));
+        line(
+                format(
+                        ROOT,
+                        "%-12s %10s %10s %10s %12s",
+                        "server",
+                        "ready s",
+                        "p50 ms",
+                        "p99 ms",
+                        "longest ms"));
+        for (String server : results.stream().map(ColdStartResult::server).distinct().toList()) {
+            List<ColdStartResult> rounds =
+                    results.stream().filter(result -> result.server().equals(server)).toList();
+            line(
+                    format(
+                            ROOT,
+                            "%-12s %10.2f %10.2f %10.2f %12.2f",
+                            server,
+                            Median.of(rounds, ColdStartResult::readySeconds),
+                            Median.of(rounds, ColdStartResult::p50Millis),
+                            Median.of(rounds, ColdStartResult::p99Millis),
+                            Median.of(rounds, ColdStartResult::maxMillis)));
         }
     }
 

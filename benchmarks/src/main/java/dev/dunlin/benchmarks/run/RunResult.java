@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param longOperations one entry per operation and server
 /// @param eviction one entry per policy and server
 /// @param churn one entry per server and point
+/// @param starts one entry per round and server
 /// @param persistence what persistence costs
 public record RunResult(
         String takenAt,
@@ -34,6 +35,7 @@ public record RunResult(
         List<LongOperationResult> longOperations,
         List<EvictionResult> eviction,
         List<ChurnResult> churn,
+        List<ColdStartResult> starts,
         PersistenceResult persistence) {
     /// Writes the run as JSON; directories are made as needed.
     public void writeTo(Path file) throws IOException {

@@ -154,7 +154,9 @@ public final class ServerProcess implements AutoCloseable {
 
     /// {@return the version that the server reports, such as `7.0.15`}
     public String version() throws IOException {
-        return control.info("server", "redis_version");
+        // Valkey always reports the Redis that it descends from.
+        boolean valkey = control.ask("INFO", "server").contains("valkey_version:");
+        return control.info("server", valkey ? "valkey_version" : "redis_version");
     }
 
     /// {@return bytes of physical memory that the server holds}
