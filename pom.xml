@@ -374,6 +374,10 @@
           <systemPropertyVariables>
             <test.fork>${surefire.forkNumber}</test.fork>
           </systemPropertyVariables>
+          <environmentVariables>
+            <!-- Tests start hundreds of nodes. WarmUpTest starts them with the default. -->
+            <DUNLIN_WARM_UP_MS>0</DUNLIN_WARM_UP_MS>
+          </environmentVariables>
           <consoleOutputReporter>
             <disable>false</disable>
           </consoleOutputReporter>

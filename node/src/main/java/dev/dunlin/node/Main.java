@@ -13,6 +13,7 @@ import dev.dunlin.node.process.Daemon;
 import dev.dunlin.node.process.ProcessLog;
 import dev.dunlin.node.tools.CheckAof;
 import dev.dunlin.node.tools.CheckRdb;
+import dev.dunlin.node.warmup.Recording;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -136,9 +137,9 @@ public final class Main {
 
     private static int warmUp() {
         try {
-            WarmUp.run();
+            Recording.run();
             return 0;
-        } catch (ConfigException | IOException | NodesConfException e) {
+        } catch (IOException e) {
             System.err.println("dunlin-node cannot warm up: " + e.getMessage());
             return 1;
         }

@@ -19,6 +19,8 @@ import dev.dunlin.node.process.SharedSettings;
 import dev.dunlin.node.process.Signals;
 import dev.dunlin.node.process.Supervisor;
 import dev.dunlin.node.server.Node;
+import dev.dunlin.node.warmup.CompilerThreads;
+import dev.dunlin.node.warmup.WarmUp;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,6 +40,7 @@ final class NodeProcess {
     private final Settings settings;
     private final List<Settings> ofNodes;
     private final Supervisor supervisor;
+    private final WarmUp warmUp;
     private final OomScore oomScore;
     private final SharedSettings shared;
     private final IgnoredDirectives ignored = new IgnoredDirectives();
@@ -50,6 +53,7 @@ final class NodeProcess {
     NodeProcess(CommandLine line) throws ConfigException {
         settings = line.settings().copy();
         ofNodes = line.each();
+        warmUp = new WarmUp(settings, System.getenv());
         supervisor = new Supervisor(settings);
         oomScore = new OomScore(settings, ofNodes.size());
         shared = new SharedSettings(settings, this::obey);
@@ -60,6 +64,9 @@ final class NodeProcess {
         endOn("TERM", Directives.SHUTDOWN_ON_SIGTERM);
         endOn("INT", ProcessDirectives.SHUTDOWN_ON_SIGINT);
         Signals.handle("HUP", () -> LOG.debug("SIGHUP is ignored"));
+        if (warmUp.comesFirst()) {
+            warmUp.run(signalled::isDone);
+        }
         List<Node> nodes = new ArrayList<>();
         Optional<PidFile> pidFile = Optional.empty();
         try {
@@ -123,6 +130,9 @@ final class NodeProcess {
         CompletableFuture.anyOf(ready, stopping).join();
         if (ready.getNow(false)) {
             supervisor.ready();
+            if (!warmUp.comesFirst()) {
+                warmUp.run(stopping::isDone);
+            }
             CompilerThreads.giveWay();
         }
         stopping.join();

@@ -37,6 +37,9 @@ class ArchitectureTest {
     private static final String CONFIG = ROOT + ".config";
     private static final String SERVER = ROOT + ".server..";
 
+    /// A part of the program, not of a node: it starts nodes.
+    private static final String WARM_UP = ROOT + ".warmup";
+
     private static ArchRule knowsOnly(String subject, String... known) {
         return noClasses()
                 .that()
@@ -112,7 +115,7 @@ class ArchitectureTest {
     static final ArchRule NOBODY_KNOWS_THE_WIRING =
             noClasses()
                     .that()
-                    .resideOutsideOfPackages(ROOT, SERVER)
+                    .resideOutsideOfPackages(ROOT, SERVER, WARM_UP)
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage(SERVER)
@@ -122,7 +125,7 @@ class ArchitectureTest {
     static final ArchRule ONLY_THE_PROGRAM_CHANGES_THE_PROCESS =
             noClasses()
                     .that()
-                    .resideOutsideOfPackages(ROOT, ROOT + ".process")
+                    .resideOutsideOfPackages(ROOT, ROOT + ".process", WARM_UP)
                     .should()
                     .accessTargetWhere(
                             describe(

@@ -14,7 +14,7 @@ final class HugePages {
     private static final int BYTES = 2 << 20;
 
     /// A small data set gains nothing, and should stay small.
-    private static final long FROM_BYTES = 4 << 20;
+    private static final long FROM_BYTES = 16 << 20;
 
     /// Tells the system.
     @FunctionalInterface

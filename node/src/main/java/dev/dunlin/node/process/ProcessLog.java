@@ -14,7 +14,9 @@ import dev.dunlin.node.config.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,7 @@ public final class ProcessLog extends AppenderBase<ILoggingEvent> {
     private static final String NAME = "dunlin-process";
 
     private final LoggerContext loggers;
+    private final List<String> muted = new CopyOnWriteArrayList<>();
     private volatile LogFormat format = LogFormat.DEFAULT;
     private volatile @Nullable LogFile file;
     private volatile @Nullable Syslog syslog;
@@ -54,6 +57,15 @@ public final class ProcessLog extends AppenderBase<ILoggingEvent> {
                                 instanceof ProcessLog log
                 ? Optional.of(log)
                 : Optional.empty();
+    }
+
+    /// Leaves out everything but errors of the threads whose names begin so.
+    ///
+    /// @return what ends this
+    public static Runnable mute(String threads) {
+        Optional<ProcessLog> log = installed();
+        log.ifPresent(it -> it.muted.add(threads));
+        return () -> log.ifPresent(it -> it.muted.remove(threads));
     }
 
     /// Obeys all directives about the log.
@@ -95,6 +107,10 @@ public final class ProcessLog extends AppenderBase<ILoggingEvent> {
 
     @Override
     protected void append(ILoggingEvent event) {
+        if (!event.getLevel().isGreaterOrEqual(Level.ERROR)
+                && muted.stream().anyMatch(event.getThreadName()::startsWith)) {
+            return;
+        }
         write(event);
         Syslog also = syslog;
         if (also != null && !also.write(event) && !syslogFailed) {

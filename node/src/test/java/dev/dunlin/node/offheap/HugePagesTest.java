@@ -9,12 +9,16 @@ import org.junit.jupiter.api.Test;
 
 class HugePagesTest {
     private static final long MIB = 1 << 20;
+
+    /// So that huge pages begin at 4 MiB.
+    private static final long START = -12 * MIB;
+
     private static final long END = 64 * MIB;
 
     private final List<String> advised = new ArrayList<>();
     private final HugePages pages =
             new HugePages(
-                    0,
+                    START,
                     END,
                     (address, bytes, huge) ->
                             advised.add(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node;
+package dev.dunlin.node.warmup;
 
 import dev.dunlin.node.offheap.CLibrary;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /// which prints a warning for every user but root.
 ///
 /// Thread: any.
-final class CompilerThreads {
+public final class CompilerThreads {
     /// A compiler thread gets a tenth of the core while the loop is busy, and the whole core while the loop is idle.
     private static final int NICENESS = 10;
 
@@ -29,7 +29,7 @@ final class CompilerThreads {
     /// Lets the compiler threads give way to all others, on Linux only. Those that the JVM starts later inherit the priority.
     ///
     /// To be called after the data set is loaded: until then no client waits for the loop, and compiled methods load data faster.
-    static void giveWay() {
+    public static void giveWay() {
         if (!Files.isDirectory(THREADS)) {
             return;
         }

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.warmup;
+
+import java.io.IOException;
+import java.util.List;
+
+/// `dunlin-node --warm-up`: exercises scratch nodes while the launcher records the classes that are loaded, and how methods behave. So later
+/// starts find the classes already linked, and the JVM compiles hot methods earlier and for the usual case.
+///
+/// Thread: the caller's.
+public final class Recording {
+    /// Enough for the methods of the hot path to show their usual behaviour, but few enough to take only some seconds.
+    private static final int ROUNDS = 4000;
+
+    private static final int ROUNDS_PER_LONG_READ = 40;
+
+    /// A script like those of locks and queues, as one word.
+    private static final String SCRIPT =
+            """
+            local owner = redis.call('GET', KEYS[1])
+            if owner then
+              redis.call('HSET', KEYS[2], 'n', cjson.decode('{"n": 1}').n)
+              return {tonumber(ARGV[1]) + 1, string.format('%s', owner)}
+            end
+            return 0
+            """
+                    .replace(' ', '\t');
+
+    /// The JVM treats a method as hot when it is called often, however long each call takes. So there are many short reads and few long ones.
+    private static final List<String> OFTEN =
+            List.of(
+                    "SADD few:## member#",
+                    "SMEMBERS few:##",
+                    "LRANGE list 0 30",
+                    "ZRANGE sorted 0 30",
+                    "XRANGE stream - + COUNT 30",
+                    "SET text:##### " + "long-enough-to-be-compressed,".repeat(2),
+                    "EVAL " + SCRIPT + " 2 k## job 1");
+
+    /// The script has another text each time, because compiling has to be warm as well.
+    private static final List<String> SELDOM =
+            List.of(
+                    "EVAL " + SCRIPT + "--#### 2 k## job 1",
+                    "LRANGE list 0 -1",
+                    "SMEMBERS set",
+                    "ZRANGE sorted 0 -1 WITHSCORES",
+                    "XRANGE stream - +");
+
+    private Recording() {}
+
+    public static void run() throws IOException {
+        try (var node = ScratchNode.start("--cluster-enabled", "yes");
+                var client = node.connect()) {
+            client.ask(
+                    "CLUSTER ADDSLOTSRANGE 0 16383",
+                    "INFO",
+                    "CLUSTER NODES",
+                    "CLUSTER SLOTS",
+                    "CLUSTER GETKEYSINSLOT 0 1");
+        }
+        try (var node = ScratchNode.start("--enable-debug-command", "yes");
+                var target = ScratchNode.start();
+                var exercise = new Exercise(node);
+                var client = node.connect()) {
+            var often = new Pipeline(OFTEN);
+            var seldom = new Pipeline(SELDOM);
+            while (exercise.rounds() < ROUNDS) {
+                exercise.round();
+                client.send(exercise.rounds() % ROUNDS_PER_LONG_READ == 0 ? seldom : often);
+                client.awaitReplies();
+            }
+            // The two spaces enclose the empty key that KEYS requires.
+            client.ask(
+                    "MIGRATE 127.0.0.1 "
+                            + target.port()
+                            + "  0 30000 AUTH "
+                            + target.password()
+                            + " KEYS counter:001 hash:01 set");
+            // Save and load the data set as well, so that later starts with large files are fast.
+            client.ask("DEBUG RELOAD", "FLUSHALL");
+        }
+    }
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.warmup;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.List;
+
+/// A connection to a [ScratchNode]. It does as little as it can, because whatever it does is compiled too.
+///
+/// Thread: one owner.
+final class ScratchClient implements AutoCloseable {
+    private static final int TIMEOUT_MS = 30_000;
+
+    private final Socket socket;
+    private final byte[] received = new byte[8192];
+    private int at;
+    private int end;
+    private long repliesDue;
+
+    ScratchClient(int port, String password) throws IOException {
+        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setTcpNoDelay(true);
+        socket.setSoTimeout(TIMEOUT_MS);
+        // A port in TIME_WAIT could be the one that a node is about to listen on.
+        socket.setSoLinger(true, 0);
+        send(new Pipeline(List.of("AUTH " + password)));
+    }
+
+    /// Runs commands; see [Pipeline] for their form.
+    void ask(String... commands) throws IOException {
+        send(new Pipeline(List.of(commands)));
+        awaitReplies();
+    }
+
+    void send(Pipeline pipeline) throws IOException {
+        socket.getOutputStream().write(pipeline.next());
+        repliesDue += pipeline.size();
+    }
+
+    /// @throws IOException also when a reply is an error, because then its command was not exercised
+    void awaitReplies() throws IOException {
+        for (; repliesDue > 0; repliesDue--) {
+            int type = read();
+            if (type == '-') {
+                throw new IOException(
+                        new String(received, at, end - at, US_ASCII)
+                                .lines()
+                                .findFirst()
+                                .orElse("an error"));
+            }
+            long length = line();
+            if (type == '*' && length > 0) {
+                repliesDue += length;
+            }
+            for (long left = type == '$' && length >= 0 ? length + 2 : 0; left > 0; left--) {
+                read();
+            }
+        }
+    }
+
+    /// {@return the number in the rest of a line, if it has one; negative for "-1"}
+    private long line() throws IOException {
+        long number = 0;
+        for (int c = read(); c != '\r'; c = read()) {
+            number = number * 10 + c - '0';
+        }
+        read();
+        return number;
+    }
+
+    private int read() throws IOException {
+        if (at == end) {
+            at = 0;
+            end = socket.getInputStream().read(received);
+            if (end < 0) {
+                throw new EOFException("the node closed the connection");
+            }
+        }
+        return received[at++];
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

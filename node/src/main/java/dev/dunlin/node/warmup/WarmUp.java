@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.warmup;
+
+import dev.dunlin.node.config.ConfigException;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.Settings;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Exercises a scratch node for a moment when the process starts, so that the real ones find their code compiled.
+///
+/// Thread: the caller's.
+public final class WarmUp {
+    private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
+    private static final String VARIABLE = "DUNLIN_WARM_UP_MS";
+    private static final long DEFAULT_MS = 1500;
+    private static final long MS_MAX = 60_000;
+
+    private final long lengthMs;
+    private final String transport;
+    private final boolean awaited;
+
+    /// @throws ConfigException when the environment names no valid length
+    public WarmUp(Settings settings, Map<String, String> environment) throws ConfigException {
+        String length = environment.getOrDefault(VARIABLE, "");
+        if (!length.isEmpty()
+                && (!length.matches("[0-9]{1,5}") || Long.parseLong(length) > MS_MAX)) {
+            throw new ConfigException(
+                    VARIABLE + " must be a number of milliseconds from 0 to " + MS_MAX);
+        }
+        lengthMs = length.isEmpty() ? DEFAULT_MS : Long.parseLong(length);
+        transport = settings.get(Directives.IO_TRANSPORT);
+        awaited =
+                settings.get(Directives.CLUSTER_ENABLED)
+                        || !settings.get(Directives.REPLICA_OF).isEmpty();
+    }
+
+    /// {@return whether it comes before the node starts} Otherwise it comes after: other nodes are waiting for a member of a cluster or a replica,
+    /// and its clients come later.
+    public boolean comesFirst() {
+        return !awaited;
+    }
+
+    /// Takes as long as planned, or until `stopped`. A failure is logged, because the node works without this too.
+    public void run(BooleanSupplier stopped) {
+        if (lengthMs == 0) {
+            return;
+        }
+        try (var node = ScratchNode.start("--io-transport", transport);
+                var exercise = new Exercise(node)) {
+            long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(lengthMs);
+            while (System.nanoTime() - endNs < 0 && !stopped.getAsBoolean()) {
+                exercise.round();
+            }
+            LOG.info("warmed up rounds={}", exercise.rounds());
+        } catch (IOException e) {
+            LOG.warn("not warmed up, so the first seconds are slow reason=\"{}\"", e.toString());
+        }
+        if (comesFirst()) {
+            // Otherwise the first clients wait while all that the start has left is copied.
+            System.gc();
+        }
+    }
+}
