@@ -64,6 +64,7 @@ public final class HashIndex {
     private final Allocator allocator;
     private final long seed;
     private int[] scratch = new int[256];
+    private final long[] drawn = new long[6];
 
     /// Where the last `locate` found the entry: its bucket, and the slot in it.
     private long locatedBucket;
@@ -372,13 +373,44 @@ public final class HashIndex {
         }
         long root = allocator.address(rootRef);
         int buckets = bucketCount(root);
-        while (true) {
-            int count = collect(bucketAddress(root, random.nextInt(buckets)));
-            int place = random.nextInt(buckets == 1 ? count : Math.max(RANDOM_PLACES, count));
+        int places = buckets == 1 ? size(rootRef) : RANDOM_PLACES;
+        for (int tries = 0; ; tries++) {
+            if (tries % drawn.length == 0) {
+                drawBuckets(root, random);
+            }
+            long chain = drawn[tries % drawn.length];
+            int count = length(chain);
+            int place = random.nextInt(Math.max(places, count));
             if (place < count) {
-                return scratch[place];
+                for (; place >= BUCKET_SLOTS; place -= BUCKET_SLOTS) {
+                    chain = overflow(chain);
+                }
+                return refAt(chain, place);
             }
         }
+    }
+
+    /// Draws as many buckets as [#random] usually needs, so that the processor waits once for all of them.
+    private void drawBuckets(long root, RandomGenerator random) {
+        for (int i = 0; i < drawn.length; i++) {
+            drawn[i] = bucketAddress(root, random.nextInt(bucketCount(root)));
+        }
+        for (long bucket : drawn) {
+            loaded += Memory.getByte(bucket);
+        }
+    }
+
+    /// {@return how many entries a chain has} Only its last bucket has empty slots, and they are the last ones.
+    private int length(long chain) {
+        int slots = BUCKET_SLOTS;
+        long last = chain;
+        for (long next = overflow(last); next != 0; next = overflow(last)) {
+            last = next;
+            slots += BUCKET_SLOTS;
+        }
+        return slots
+                - Long.bitCount(zeroBytes(Memory.getLong(last)))
+                - Long.bitCount(zeroBytes(Memory.getInt(last + 8) | 0xFFFF_FFFF_0000_0000L));
     }
 
     /// Copies references from a few random buckets into `into`. The buckets are random, and entries of the same bucket have
