@@ -6,6 +6,9 @@ final class RequestRoom {
     /// A buffer that is at least so much of the whole request is the last but one.
     private static final int LAST_COPY_SHARE = 4;
 
+    /// Room for short arguments after a long one, such as options, which are not worth another copy.
+    private static final int OPTIONS_BYTES = 1024;
+
     private RequestRoom() {}
 
     /// {@return the new size: twice what is there, so that a long request is not copied too often, but no more than it needs}
@@ -20,6 +23,7 @@ final class RequestRoom {
         boolean endsLater = bytesNeeded - bytesThere > bytesThere / 4;
         boolean nearlyThere = bytesNeeded <= (long) LAST_COPY_SHARE * bytesThere;
         return Math.min(
-                Integer.MAX_VALUE, endsLater && nearlyThere ? bytesNeeded : 2L * bytesThere);
+                Integer.MAX_VALUE,
+                endsLater && nearlyThere ? bytesNeeded + OPTIONS_BYTES : 2L * bytesThere);
     }
 }

@@ -35,6 +35,7 @@ public final class Client {
     private boolean importSource;
     private boolean asking;
     private SlotSet copying = SlotSet.EMPTY;
+    private @Nullable UnfinishedWork unfinished;
     private boolean closeAfterReply;
     private boolean fromPrimary;
     private boolean replica;
@@ -172,6 +173,23 @@ public final class Client {
     public void commandEnded() {
         skipsThisReply = skipsNextReply;
         skipsNextReply = false;
+        closeUnfinished();
+    }
+
+    /// {@return what its running command has done in earlier turns of the loop, or null}
+    public @Nullable UnfinishedWork unfinished() {
+        return unfinished;
+    }
+
+    void unfinished(UnfinishedWork work) {
+        unfinished = work;
+    }
+
+    private void closeUnfinished() {
+        if (unfinished != null) {
+            unfinished.close();
+            unfinished = null;
+        }
     }
 
     public boolean noEvict() {
@@ -373,6 +391,7 @@ public final class Client {
     /// Called when the client has disconnected.
     public void gone() {
         gone = true;
+        closeUnfinished();
     }
 
     public long logOffset() {

@@ -239,6 +239,13 @@ public final class CommandRunner {
         }
     }
 
+    /// Holds the running command, which has done a slice of long work and has neither replied nor changed a key. When held clients are
+    /// tried again, it passes all checks again and finds `work` in [Client#unfinished]. Allowed only if [CommandContext#mayBlock].
+    public void runAgain(UnfinishedWork work) {
+        ctx.client().unfinished(work);
+        waitsForRoom = true;
+    }
+
     boolean isRunning() {
         return running > 0;
     }
@@ -422,15 +429,14 @@ public final class CommandRunner {
                     message.release();
                 });
                 messages.clear();
-                keptArguments.forEach(ByteBuf::release);
-                keptArguments.clear();
+                releaseArguments();
             }
         }
     }
 
     /// Runs one command of [#runTogether]. Its arguments must stay in memory as long as [#needsArguments] says so.
     public void callInside(Client client, Command command, Args args, ReplyWriter reply) {
-        invoke(client, command, args, reply, false);
+        invoke(client, command, args, reply, client.unfinished() != null);
         if (ranMessage) {
             messages.add(QueuedCommand.copyOf(command, args));
         }
@@ -444,6 +450,13 @@ public final class CommandRunner {
     /// Takes memory with arguments, and releases it when they have been logged.
     public void keepArguments(ByteBuf memory) {
         keptArguments.add(memory);
+    }
+
+    private void releaseArguments() {
+        if (!keptArguments.isEmpty()) {
+            keptArguments.forEach(ByteBuf::release);
+            keptArguments.clear();
+        }
     }
 
     /// {@return whether the log may be read up to its end: no unit is half written}
@@ -485,10 +498,11 @@ public final class CommandRunner {
             }
         }
         if (itself) {
-            unit.add(database, args);
+            unit.add(database, effects.formOf(args));
         }
         if (!inTransaction) {
             unit.end();
+            releaseArguments();
         }
     }
 

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What is logged for a command: usually the command itself, sometimes a more definite form of it.
 ///
@@ -19,6 +20,7 @@ public final class Effects {
     private record Effect(int database, byte[][] command) {}
 
     private final List<Effect> effects = new ArrayList<>();
+    private @Nullable Args form;
     private boolean replaced;
     private boolean separate;
     private boolean message;
@@ -39,6 +41,15 @@ public final class Effects {
         if (listening) {
             effects.add(new Effect(OF_CLIENT, command));
         }
+    }
+
+    /// Logs the command that ran with other arguments, which may be too long for the Java heap; see [CommandRunner#keepArguments].
+    public void inFormOf(Args other) {
+        form = other;
+    }
+
+    Args formOf(Args ran) {
+        return form == null ? ran : form;
     }
 
     /// Does not log the command that ran, although it has changed something.
@@ -100,6 +111,7 @@ public final class Effects {
         if (!effects.isEmpty()) {
             effects.clear();
         }
+        form = null;
         replaced = false;
         separate = false;
         message = false;

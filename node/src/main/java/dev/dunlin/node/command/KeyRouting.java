@@ -155,8 +155,8 @@ public final class KeyRouting {
                     named[0] = true;
                     named[1] |= test.matters(database, args, key);
                 });
-        // FLUSHALL, and scripts that name no keys, may write to any.
-        return named[0] ? named[1] : command.has(Flag.WRITE) || command.runsScripts(client);
+        // FLUSHALL may write to any key, and so may a script, whichever keys it names.
+        return command.runsScripts(client) || (named[0] ? named[1] : command.has(Flag.WRITE));
     }
 
     private int missing(

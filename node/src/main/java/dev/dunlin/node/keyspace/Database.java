@@ -124,6 +124,11 @@ public final class Database {
             Entry.expireAtMs(entry, expireAtMs);
             Entry.expiryPosition(entry, expiring.add(ref));
         }
+        link(slot, ref, hash);
+        return ref;
+    }
+
+    private void link(int slot, int ref, long hash) {
         int root = roots[slot];
         if (root == Allocator.NULL) {
             root = index.create();
@@ -131,7 +136,19 @@ public final class Database {
         }
         index.insert(root, ref, hash);
         size++;
-        return ref;
+    }
+
+    /// Takes over an entry of [Keyspace#drafts] without copying it. Its key must not be there yet.
+    public void adopt(int slot, int ref, long hash) {
+        long entry = allocator.address(ref);
+        keyspace.drafts().unlink(0, ref, hash);
+        link(slot, ref, hash);
+        if (Entry.expires(entry)) {
+            Entry.expiryPosition(entry, expiring.add(ref));
+        }
+        if (TimedHash.is(Entry.kind(entry))) {
+            timed.add(ref, TimedHash.dueMs(entry));
+        }
     }
 
     /// Prepares for this many keys, if one table has all of them.
@@ -261,6 +278,11 @@ public final class Database {
     /// Removes an entry and frees it. The table of a large collection is freed later, in slices.
     public void delete(int slot, int ref, long hash) {
         beforeChange(ref);
+        unlink(slot, ref, hash);
+        freeEntry(ref);
+    }
+
+    private void unlink(int slot, int ref, long hash) {
         index.remove(roots[slot], ref, hash);
         size--;
         if (Entry.expires(allocator.address(ref))) {
@@ -269,7 +291,6 @@ public final class Database {
         if (TimedHash.is(Entry.kind(allocator.address(ref)))) {
             timed.remove(ref);
         }
-        freeEntry(ref);
     }
 
     // Hashes whose fields may expire

@@ -31,6 +31,7 @@ public final class Keyspace implements AutoCloseable {
     private final Reclaimer reclaimer;
     private final ExpiryHeap fieldHeaps;
     private final Database[] databases;
+    private final Database drafts;
     private final List<Integer> scratch = new ArrayList<>();
     private final AccessStamp access = new AccessStamp();
     private final KeptTables kept;
@@ -65,6 +66,7 @@ public final class Keyspace implements AutoCloseable {
         this.reclaimer = new Reclaimer(index);
         this.kept = new KeptTables(index);
         this.fieldHeaps = new ExpiryHeap(allocator, new ElementTimes(allocator));
+        this.drafts = new Database(0, this, 1);
         this.databases = new Database[databases];
         for (int i = 0; i < databases; i++) {
             this.databases[i] = new Database(i, this, slots);
@@ -116,6 +118,11 @@ public final class Keyspace implements AutoCloseable {
 
     public Database database(int number) {
         return databases[number];
+    }
+
+    /// {@return where values are built before they get their place} It has one slot, and no client, snapshot or upkeep looks at it.
+    public Database drafts() {
+        return drafts;
     }
 
     /// {@return the hash of a key}
@@ -353,6 +360,7 @@ public final class Keyspace implements AutoCloseable {
         if (snapshot != null) {
             snapshot.keyspaceCloses();
         }
+        drafts.clear();
         clear();
         while (!reclaim(Integer.MAX_VALUE)) {
             // Nested tables are queued while their owners are freed.

@@ -75,6 +75,11 @@ public final class DebugCommands {
                 require(args, 3);
                 sleep(args, reply);
             }
+            case "halt-slot-migrations" -> {
+                require(args, 3);
+                ctx.services().slotMigrations().haltAt(args.text(2));
+                reply.ok();
+            }
             case "digest" -> {
                 require(args, 2);
                 reply.simple(digest(ctx).all());
@@ -238,6 +243,8 @@ public final class DebugCommands {
                         "    Setting it to 0 disables expiring keys (and hash-fields) in background",
                         "    when they are not accessed (otherwise the Redis behavior). Setting it to 1",
                         "    reenables back the default.",
+                        "HALT-SLOT-MIGRATIONS <state>|off",
+                        "    Let moves of slots away from this node stand still in that state.",
                         "SLEEP <seconds>",
                         "    Stop the server for <seconds>. Decimals allowed."));
     }

@@ -114,6 +114,12 @@ public final class EntryWriter {
         countAndForm(values, out, entry);
     }
 
+    /// Same as [#head], for a DUMP payload.
+    void valueHead(RdbEncoder values, ByteBuf out, long entry) {
+        out.writeByte(typeOf(entry).code());
+        countAndForm(values, out, entry);
+    }
+
     private void countAndForm(RdbEncoder values, ByteBuf out, long entry) {
         if (Entry.kind(entry) == ValueKind.VECTOR_SET) {
             VectorSetRecord.head(values, out, Entry.value(entry), parts(entry));
