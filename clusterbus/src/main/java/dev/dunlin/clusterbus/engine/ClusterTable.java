@@ -28,7 +28,10 @@ final class ClusterTable {
     /// Slots that are bound to a node that no longer claims them. Clients are still redirected to it, but any other node can claim them.
     private final BitSet notClaimed = new BitSet(Slot.COUNT);
 
-    private @Nullable SlotOwners ownersView = SlotOwners.NONE;
+    private SlotOwners ownersView = SlotOwners.NONE;
+
+    /// Slots whose owner is another one than `ownersView` says.
+    private final BitSet rebound = new BitSet(Slot.COUNT);
 
     final TreeMap<Integer, Node> migrating = new TreeMap<>();
     final TreeMap<Integer, Node> importing = new TreeMap<>();
@@ -119,7 +122,7 @@ final class ClusterTable {
         if (primary != null) {
             primary.replicas.add(node);
         }
-        ownersView = null;
+        node.slots().forEach(rebound::set);
     }
 
     /// Removes a node and all its relations. The caller closes its links.
@@ -178,7 +181,7 @@ final class ClusterTable {
         owners[slot] = owner;
         owner.addSlot(slot);
         notClaimed.clear(slot);
-        ownersView = null;
+        rebound.set(slot);
     }
 
     void unbind(int slot) {
@@ -189,7 +192,7 @@ final class ClusterTable {
         old.removeSlot(slot);
         owners[slot] = null;
         notClaimed.clear(slot);
-        ownersView = null;
+        rebound.set(slot);
     }
 
     void unbindAll(Node node) {
@@ -214,6 +217,17 @@ final class ClusterTable {
         notClaimed.set(slot, !claimed);
     }
 
+    /// Notes that those of `slots` which are bound to `owner` are claimed by it.
+    void confirmClaims(Node owner, SlotSet slots) {
+        for (int slot = notClaimed.nextSetBit(0);
+                slot >= 0;
+                slot = notClaimed.nextSetBit(slot + 1)) {
+            if (owners[slot] == owner && slots.contains(slot)) {
+                notClaimed.clear(slot);
+            }
+        }
+    }
+
     /// {@return the slots of `node` that it still claims}
     SlotSet claimedSlots(Node node) {
         if (notClaimed.isEmpty()) {
@@ -233,17 +247,16 @@ final class ClusterTable {
     }
 
     SlotOwners ownersView() {
-        if (ownersView == null) {
-            var ids = new NodeId[Slot.COUNT];
-            for (int slot = 0; slot < Slot.COUNT; slot++) {
-                Node owner = owners[slot];
-                if (owner != null) {
-                    ids[slot] = owner.id();
-                }
-            }
-            ownersView = SlotOwners.wrap(ids);
+        if (!rebound.isEmpty()) {
+            ownersView = ownersView.with(rebound, this::ownerId);
+            rebound.clear();
         }
         return ownersView;
+    }
+
+    private @Nullable NodeId ownerId(int slot) {
+        Node owner = owners[slot];
+        return owner == null ? null : owner.id();
     }
 
     /// {@return how many nodes have a vote: the primaries with slots, including failed ones}

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.BusHeader;
 
 /// What a primary promises the other primaries by answering their pings: the counterpart of [WriteLease].
 ///
-/// An answer confirms the asker's lease for [EngineConfig#leaseMs]. During that time we do not vote for a replacement of the
+/// An answer confirms the asker's lease for [EngineConfig#leaseMsOf]. During that time we do not vote for a replacement of the
 /// asker, unless it agreed to a manual failover. The answer confirms nothing if we have voted for a replacement, if the asker
 /// has failed, or if another node owns slots that it claims. To say so, our gossip then contains the asker itself, flagged FAIL.
 /// Redis ignores such an entry about itself.
@@ -32,17 +33,17 @@ final class LeaseGrants {
     boolean promisedTo(Node primary) {
         // Promises from before a restart are forgotten, so assume the worst.
         long promisedMs = Math.max(primary.lastConfirmedMs, core.startedMs);
-        return core.nowMs < promisedMs + core.config.leaseMs();
+        return core.nowMs < promisedMs + core.config.leaseMsOf(primary);
     }
 
     private boolean claimsWhatOthersOwn(Node asker, BusHeader header) {
         if (!header.isPrimary() || header.slots().equals(asker.slots())) {
             return false;
         }
-        for (int slot = header.slots().next(0); slot >= 0; slot = header.slots().next(slot + 1)) {
+        SlotSet others = header.slots().minus(asker.slots());
+        for (int slot = others.next(0); slot >= 0; slot = others.next(slot + 1)) {
             Node owner = core.table.owner(slot);
             if (owner != null
-                    && owner != asker
                     && owner != core.myself()
                     && !core.table.isUnclaimed(slot)
                     && owner.configEpoch >= header.configEpoch()) {

@@ -133,6 +133,13 @@ final class SlotCommands {
         if (target.isReplica()) {
             return CommandResult.error("Target node is not a master");
         }
+        if (core.table.owner(slot) == target
+                && !core.table.isUnclaimed(slot)
+                && !core.table.migrating.containsKey(slot)
+                && !core.table.importing.containsKey(slot)) {
+            // The new owner's own news was faster.
+            return CommandResult.OK;
+        }
         boolean wasMine = core.table.owner(slot) == myself;
         if (wasMine && target != myself && command.keysInSlot() != 0) {
             return CommandResult.error(

@@ -61,12 +61,13 @@ final class SlotOwnership {
         var dirty = SlotSet.builder();
         int lostByHead = 0;
         boolean rebound = false;
-        for (int slot = slots.next(0); slot >= 0; slot = slots.next(slot + 1)) {
+        table.confirmClaims(claimant, slots);
+        SlotSet others = slots.minus(claimant.slots());
+        for (int slot = others.next(0); slot >= 0; slot = others.next(slot + 1)) {
             Node owner = table.owner(slot);
             long ownerEpoch = owner == null ? 0 : owner.configEpoch;
             switch (decide(owner == claimant, table.isUnclaimed(slot), ownerEpoch, epoch)) {
-                case CONFIRMED -> table.setClaimed(slot, true);
-                case REFUSED -> {}
+                case CONFIRMED, REFUSED -> {}
                 case WON -> {
                     if (owner == myself) {
                         dirty.add(slot);
@@ -84,7 +85,13 @@ final class SlotOwnership {
         relinquished.forEach(slot -> table.setClaimed(slot, false));
         openSlotsNotClaimed(claimant, slots);
         if (rebound) {
-            core.outbox.saveAndSync();
+            // A new epoch is synced where it is learned. Slots that move one by one under
+            // the same epoch are saved as by SETSLOT, which does not wait for the device.
+            if (wasReplica) {
+                core.outbox.saveAndSync();
+            } else {
+                core.outbox.save();
+            }
             core.topologyChanged();
         }
         afterwards(claimant, epoch, head, lostByHead, dirty.build());
@@ -167,7 +174,7 @@ final class SlotOwnership {
         if (!header.isPrimary() || header.slots().equals(sender.slots())) {
             return;
         }
-        Node owner = newerOwner(header.slots(), sender, header.configEpoch());
+        Node owner = newerOwner(header.slots().minus(sender.slots()), sender, header.configEpoch());
         if (owner != null) {
             sendUpdate(sender, owner);
         }

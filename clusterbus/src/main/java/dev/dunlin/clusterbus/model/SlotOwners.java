@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
+import java.util.BitSet;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Which node each slot is bound to. Immutable, and shared by all views between two changes.
@@ -14,10 +16,13 @@ public final class SlotOwners {
         this.owners = owners;
     }
 
-    /// {@return a table of `owners`, one per slot, not copied: the caller must not change the array afterwards}
-    public static SlotOwners wrap(@Nullable NodeId[] owners) {
-        Invariant.check(owners.length == Slot.COUNT, "an owner per slot", owners.length);
-        return new SlotOwners(owners);
+    /// {@return the same table, but with the owners that `now` names for the `changed` slots}
+    public SlotOwners with(BitSet changed, IntFunction<@Nullable NodeId> now) {
+        @Nullable NodeId[] copy = owners.clone();
+        for (int slot = changed.nextSetBit(0); slot >= 0; slot = changed.nextSetBit(slot + 1)) {
+            copy[slot] = now.apply(slot);
+        }
+        return new SlotOwners(copy);
     }
 
     /// {@return the primary that `slot` is bound to, or null}

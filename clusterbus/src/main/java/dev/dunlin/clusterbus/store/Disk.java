@@ -2,17 +2,22 @@
 package dev.dunlin.clusterbus.store;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 
 /// The steps of replacing a file, as an interface so that tests can make each of them fail.
 interface Disk {
     /// Creates or overwrites `file`.
     void write(Path file, byte[] content) throws IOException;
+
+    /// Changes the content of `file` with one write, which blanks what is left of the old content, and then cuts that off.
+    void overwrite(Path file, byte[] content) throws IOException;
 
     /// Forces content and length of `file` to the device.
     void force(Path file) throws IOException;
@@ -39,6 +44,19 @@ interface Disk {
                 var buffer = ByteBuffer.wrap(content);
                 while (buffer.hasRemaining()) {
                     channel.write(buffer);
+                }
+            }
+        }
+
+        @Override
+        public void overwrite(Path file, byte[] content) throws IOException {
+            try (var out = new RandomAccessFile(file.toFile(), "rw")) {
+                byte[] padded =
+                        Arrays.copyOf(content, Math.max(content.length, (int) out.length()));
+                Arrays.fill(padded, content.length, padded.length, (byte) '\n');
+                out.write(padded);
+                if (padded.length > content.length) {
+                    out.setLength(content.length);
                 }
             }
         }

@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
 /// Most changes are not synced, as that takes time. A power cut may then leave the file empty or incomplete, and the node would
 /// come back as another one. So the last synced state is kept beside it (`nodes.conf.synced`), and is read instead.
 ///
+/// A short file that is not the synced one is overwritten with a single write: file systems make a rename over a file wait for its
+/// content, and a slot that moves is saved five times.
+///
 /// The lock is on a separate file (`nodes.conf.lock`), because a lock on nodes.conf itself would be lost when that is replaced.
 ///
 /// Thread: one owner, which is the bus loop after the start. Calls wait for the disk.
@@ -35,6 +38,9 @@ public final class NodesConfFile implements AutoCloseable {
     /// Nothing, zeros, or the id of a node, as far as it was written.
     private static final Pattern BEGINNING = Pattern.compile("[0-9a-f]{0,40}([\\x00 ]|$)");
 
+    /// So much is written completely or not at all when the process dies.
+    private static final int PAGE_BYTES = 4096;
+
     private final Path file;
     private final Path temporary;
     private final Path synced;
@@ -46,6 +52,9 @@ public final class NodesConfFile implements AutoCloseable {
 
     /// Whether the file is on the device as it is, so that it must be kept before an unsynced one replaces it.
     private boolean onDevice;
+
+    /// Whether the file fits into a page, and a synced state is kept beside it.
+    private boolean mayOverwrite;
 
     private NodesConfFile(
             Path file, boolean tls, Disk disk, FileChannel lockChannel, FileLock lock) {
@@ -136,7 +145,7 @@ public final class NodesConfFile implements AutoCloseable {
         String text = Files.readString(file, ISO_8859_1);
         boolean complete =
                 text.endsWith("\n")
-                        && text.startsWith("vars ", text.lastIndexOf('\n', text.length() - 2) + 1);
+                        && text.startsWith("vars ", text.stripTrailing().lastIndexOf('\n') + 1);
         return !complete && BEGINNING.matcher(text).lookingAt();
     }
 
@@ -158,12 +167,20 @@ public final class NodesConfFile implements AutoCloseable {
     ///
     /// After an `IOException` the file holds either the old or the new state, complete; the caller cannot know which.
     public void save(PersistedState state, boolean fsync) throws IOException {
+        byte[] content = NodesConf.write(state, tls).getBytes(UTF_8);
+        boolean isShort = content.length <= PAGE_BYTES;
+        if (!fsync && mayOverwrite && isShort) {
+            disk.overwrite(file, content);
+            return;
+        }
+        mayOverwrite = false;
         boolean force = fsync || !keepSynced();
-        disk.write(temporary, NodesConf.write(state, tls).getBytes(UTF_8));
+        disk.write(temporary, content);
         if (force) {
             disk.force(temporary);
         }
         disk.rename(temporary, file);
+        mayOverwrite = isShort && !force;
         onDevice = false;
         if (force) {
             disk.forceDirectory(directory);

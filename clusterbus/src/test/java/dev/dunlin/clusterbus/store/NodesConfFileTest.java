@@ -43,6 +43,26 @@ class NodesConfFileTest {
     }
 
     @Test
+    void givenUnsyncedSaves_whenTheyOverwriteTheFile_thenTheSyncedStateStays() throws Exception {
+        var disk = new FailingDisk();
+        try (var file = NodesConfFile.open(path(), false, disk)) {
+            file.save(state(1), true);
+            file.save(state(1000), false);
+            file.save(state(3), false);
+        }
+        assertThat(disk.steps).endsWith("rename", "overwrite");
+        assertThat(Files.readString(path())).isEqualTo(NodesConf.write(state(3), false));
+
+        try (var file = NodesConfFile.open(path(), false)) {
+            // The process has died before it cut the file.
+            Files.writeString(path(), Files.readString(path()) + "\n\n\n");
+            assertThat(file.load()).isEqualTo(state(3));
+            Files.writeString(path(), "");
+            assertThat(file.load()).isEqualTo(state(1));
+        }
+    }
+
+    @Test
     void givenFileInUse_whenOpenedAgain_thenItIsRefusedUntilClosed() throws Exception {
         try (var file = NodesConfFile.open(path(), false)) {
             file.save(state(1), false);
@@ -178,6 +198,12 @@ class NodesConfFileTest {
             real.write(file, Arrays.copyOf(content, content.length / 2));
             step("write");
             real.write(file, content);
+        }
+
+        @Override
+        public void overwrite(Path file, byte[] content) throws IOException {
+            step("overwrite");
+            real.overwrite(file, content);
         }
 
         @Override
