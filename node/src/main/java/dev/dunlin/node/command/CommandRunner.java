@@ -226,7 +226,7 @@ public final class CommandRunner {
         reply.beginDroppable(replyBytesMax);
         running++;
         try {
-            invoke(client, command, args, reply, again);
+            invoke(client, command, args, reply, again || client.unfinished() != null);
         } finally {
             reply.mayWait(false);
             dropped = reply.endDroppable(mark);
@@ -436,7 +436,7 @@ public final class CommandRunner {
 
     /// Runs one command of [#runTogether]. Its arguments must stay in memory as long as [#needsArguments] says so.
     public void callInside(Client client, Command command, Args args, ReplyWriter reply) {
-        invoke(client, command, args, reply, client.unfinished() != null);
+        invoke(client, command, args, reply, false);
         if (ranMessage) {
             messages.add(QueuedCommand.copyOf(command, args));
         }

@@ -7,9 +7,10 @@ import dev.dunlin.node.persistence.rdb.DumpPayload;
 import dev.dunlin.node.persistence.rdb.FieldTimesTrailer;
 import dev.dunlin.node.persistence.rdb.RdbEncoder;
 import dev.dunlin.node.persistence.snapshot.EntryWriter;
+import dev.dunlin.node.persistence.snapshot.SlicedDump;
+import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.value.HashValue;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 
 /// Writes a value in the format that DUMP returns and RESTORE reads.
 ///
@@ -21,15 +22,38 @@ public final class EntryDump {
     ///
     /// @param seenAtMs Unix time; fields of a hash that expire before it are left out
     public static ByteBuf of(CommandContext ctx, int ref, long seenAtMs) {
-        ByteBuf out =
-                PooledByteBufAllocator.DEFAULT.directBuffer(Entry.valueBytes(ctx.entry(ref)) + 64);
+        return of(ctx, ref, seenAtMs, DataFormat.COMMON);
+    }
+
+    /// Same, for servers that have a format of their own for hashes whose fields expire.
+    public static ByteBuf of(CommandContext ctx, int ref, long seenAtMs, DataFormat format) {
+        SlicedDump dump = format == DataFormat.COMMON ? null : inSlices(ctx, ref, format);
+        ByteBuf out = dump == null ? SlicedDump.bufferFor(ctx.keyspace(), ref) : dump.payload();
+        try {
+            if (dump == null) {
+                write(ctx, ref, seenAtMs, out);
+            }
+            while (dump != null && !dump.advance(ref)) {
+                // All slices at once.
+            }
+            return out.retain();
+        } finally {
+            out.release();
+        }
+    }
+
+    /// {@return a writer for the payload of a long value}
+    public static SlicedDump inSlices(CommandContext ctx, int ref, DataFormat format) {
+        return new SlicedDump(ctx.keyspace(), ctx.encoder(), format, ref);
+    }
+
+    private static void write(CommandContext ctx, int ref, long seenAtMs, ByteBuf out) {
         if (TimedHash.is(Entry.kind(ctx.entry(ref)))) {
             writeTimed(ctx.values().hashes().open(ref).seenAt(seenAtMs), ctx.encoder(), out);
         } else {
             new EntryWriter(ctx.keyspace()).writeValue(ctx.encoder(), out, ref);
         }
         DumpPayload.seal(out, 0);
-        return out;
     }
 
     /// Writes a hash that every Redis version can read, and the expiry times of its fields in a trailer that only Dunlin reads.
@@ -42,13 +66,10 @@ public final class EntryDump {
         int start = out.writerIndex();
         hash.forEach(pair -> {
             if (pair.timeMs() != HashValue.NO_TIME) {
-                out.writeIntLE(pair.fieldBytes());
-                encoder.raw(out, pair.fieldAddress(), pair.fieldBytes());
-                out.writeLongLE(pair.timeMs());
+                FieldTimesTrailer.add(
+                        encoder, out, pair.fieldAddress(), pair.fieldBytes(), pair.timeMs());
             }
         });
-        if (out.writerIndex() > start) {
-            FieldTimesTrailer.end(out, start);
-        }
+        FieldTimesTrailer.end(out, start);
     }
 }

@@ -2,7 +2,6 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.node.resp.RespError;
-import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,16 +11,13 @@ import java.util.List;
 /// @param session where the keys go, and as whom
 /// @param timeoutMs how long the other node may take to answer, at least 1
 /// @param keys those of the named keys that exist
-/// @param payload commands for the other node; the sender must release it, unless `keys` is empty: then it is released already
-/// @param replies how many replies the payload will get: those to AUTH and SELECT if it has them, then one for each key
 public record MigrateRequest(
         Session session,
         long timeoutMs,
         boolean copy,
+        boolean replace,
         int database,
-        List<byte[]> keys,
-        ByteBuf payload,
-        int replies) {
+        List<byte[]> keys) {
     public static final List<KeySpec> KEYS =
             List.of(
                     new KeySpec(
@@ -75,7 +71,7 @@ public record MigrateRequest(
         return false;
     }
 
-    /// Reads the arguments and makes the payload.
+    /// Reads the arguments.
     ///
     /// @throws CommandException when the arguments are not valid
     public static MigrateRequest parse(CommandContext ctx, Args args) {
@@ -116,36 +112,20 @@ public record MigrateRequest(
         if (timeoutMs <= 0) {
             timeoutMs = DEFAULT_TIMEOUT_MS;
         }
-        ByteBuf payload = io.netty.buffer.PooledByteBufAllocator.DEFAULT.directBuffer();
-        int replies = 0;
-        if (!authentication.isEmpty()) {
-            KeyPayload.command(payload, authentication);
-            replies++;
-        }
-        if (database != 0) {
-            KeyPayload.select(payload, database);
-            replies++;
-        }
         List<byte[]> keys = new ArrayList<>();
         for (int i = firstKey; i <= lastKey; i++) {
             int ref = FieldExpiry.seenEntry(ctx, args, i, ctx.read(args, i));
             if (ref != CommandContext.MISSING) {
-                byte[] key = args.copy(i);
-                keys.add(key);
-                KeyPayload.restore(ctx, payload, key, ref, replace);
-                replies++;
+                keys.add(args.copy(i));
             }
         }
-        if (keys.isEmpty()) {
-            payload.release();
-        }
+
         return new MigrateRequest(
                 new Session(args.text(1), port, database, identity(authentication)),
                 timeoutMs,
                 copy,
+                replace,
                 ctx.database().number(),
-                keys,
-                payload,
-                replies);
+                keys);
     }
 }

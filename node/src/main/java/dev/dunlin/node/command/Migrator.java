@@ -30,7 +30,10 @@ public interface Migrator {
     }
 
     /// Starts the transfer. `onDone` is called in any case, with the outcome.
-    void send(MigrateRequest request, Consumer<Answer> onDone);
+    void send(CommandContext context, MigrateRequest request, Consumer<Answer> onDone);
+
+    /// Tries held commands again in the next turn of the loop, because a RESTORE among them has more to do.
+    void retryHeldSoon();
 
     /// {@return whether any key is being sent}
     boolean isSending();

@@ -29,6 +29,10 @@ final class ChangedKeys {
         return order.size();
     }
 
+    boolean contains(KeyName name) {
+        return names.contains(name);
+    }
+
     /// {@return false when there is no room for another name}
     boolean add(KeyName name) {
         if (names.contains(name)) {

@@ -2,40 +2,91 @@
 package dev.dunlin.node.migration;
 
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.KeyName;
 import dev.dunlin.node.command.KeyPayload;
-import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.TimedHash;
+import dev.dunlin.node.keyspace.ValueKind;
+import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.offheap.Entry;
+import dev.dunlin.node.replication.DataFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.util.List;
+import java.util.function.Consumer;
 
-/// Keys on their way to another node: the commands that give each of them the value that it has here, or delete it there.
+/// What one turn of the loop sends to another node: commands that give keys there the values that they have here.
 ///
-/// A batch is full when it has [#BYTES] or has taken [#BUDGET_NS] of the loop, so that others do not have to wait. A single large value
-/// is sent in one piece, as by MIGRATE.
+/// A batch is full when it has [#BYTES] or has taken [#BUDGET_NS] of the loop, so that others do not have to wait. A [LongKey] takes
+/// many batches.
 ///
-/// Thread: owned by the node's loop. Whoever takes the payload must release it.
+/// Thread: owned by the node's loop.
 final class KeyBatch {
-    private static final int BYTES = 64 * 1024;
-    private static final long BUDGET_NS = 500_000;
+    private static final int BYTES = 128 << 10;
+    private static final int FIRST_BYTES = 4096;
+    private static final long BUDGET_NS = 1_000_000;
 
-    private static final byte[] DEL = KeyPayload.word("DEL");
+    /// So many steps are taken in any case: on a slow or busy machine, tiny batches would only add round trips.
+    private static final int STEPS_PER_LOOK = 32;
 
-    private final CommandContext context;
-    private final long startNs = System.nanoTime();
-    private final ByteBuf payload = PooledByteBufAllocator.DEFAULT.directBuffer();
-    private int replies;
+    private static final int STRINGS_MAX = 128;
+    private static final byte[] MSET = KeyPayload.word("MSET");
+    private static final byte[] SET = KeyPayload.word("SET");
+    private static final byte[] PXAT = KeyPayload.word("PXAT");
+    private static final byte[] RESTORE = KeyPayload.word("RESTORE");
+    private static final byte[] RESTORE_ASKING = KeyPayload.word("RESTORE-ASKING");
+    private static final List<byte[]> OPTIONS =
+            List.of(KeyPayload.word("REPLACE"), KeyPayload.word("ABSTTL"));
 
-    /// The database that the connection has selected.
-    private int database;
+    /// What RESTORE is told to do.
+    enum Mode {
+        /// Create the key, with what is left of its time to live.
+        CREATE(0),
+        /// Same, but a key of that name may be there.
+        REPLACE(1),
+        /// Replace it, and let it expire at the same instant as here, as on a replica.
+        COPY(2);
 
-    KeyBatch(CommandContext context, int selected) {
-        this.context = context;
-        this.database = selected;
+        private final int options;
+
+        Mode(int options) {
+            this.options = options;
+        }
     }
 
+    private final CommandContext context;
+    private final long nowMs;
+    private final long startNs = System.nanoTime();
+    private final ByteBuf payload = PooledByteBufAllocator.DEFAULT.directBuffer(FIRST_BYTES);
+    private int replies;
+    private int steps;
+
+    /// Entries of one slot that wait for their MSET.
+    private final int[] strings = new int[STRINGS_MAX];
+
+    private int stringCount;
+    private int stringSlot;
+    private long stringBytes;
+
+    private KeyBatch(CommandContext context, NodeLoop loop) {
+        this.context = context;
+        this.nowMs = loop.unixMs();
+    }
+
+    /// {@return a batch with what `filler` adds, which must not change the data set}
+    static KeyBatch of(CommandContext context, NodeLoop loop, Consumer<KeyBatch> filler) {
+        var batch = new KeyBatch(context, loop);
+        try {
+            filler.accept(batch);
+            batch.endStrings();
+            batch.payload.retain();
+            return batch;
+        } finally {
+            batch.payload.release();
+        }
+    }
+
+    /// {@return the commands, which the caller must release}
     ByteBuf payload() {
         return payload;
     }
@@ -45,34 +96,122 @@ final class KeyBatch {
         return replies;
     }
 
-    /// {@return the database that the connection has selected after this batch}
-    int database() {
-        return database;
-    }
-
     boolean isFull() {
-        return payload.readableBytes() >= BYTES || System.nanoTime() - startNs >= BUDGET_NS;
+        return payload.writerIndex() + stringBytes >= BYTES
+                || (++steps % STEPS_PER_LOOK == 0 && System.nanoTime() - startNs >= BUDGET_NS);
     }
 
-    void add(KeyName key) {
-        if (key.database() != database) {
-            database = key.database();
-            KeyPayload.select(payload, database);
-            replies++;
-        }
-        Database from = context.keyspace().database(database);
-        int ref = context.findByName(from, key.name());
-        if (ref == CommandContext.MISSING || context.isExpired(ref) || isEmptyHash(ref)) {
-            KeyPayload.command(payload, List.of(DEL, key.name()));
-        } else {
-            KeyPayload.copy(context, payload, key.name(), ref);
-        }
+    /// {@return the entry of a key, or [CommandContext#MISSING] if there is none or it has expired}
+    int find(KeyName key) {
+        int ref = context.findByName(context.keyspace().database(key.database()), key.name());
+        return ref == CommandContext.MISSING || hasExpired(ref) ? CommandContext.MISSING : ref;
+    }
+
+    /// {@return whether the key has expired, or all fields of its hash have}
+    boolean hasExpired(int ref) {
+        long entry = context.entry(ref);
+        return (Entry.expires(entry) && nowMs > Entry.expireAtMs(entry))
+                || (TimedHash.is(Entry.kind(entry))
+                        && context.values().hashes().open(ref).seenAt(nowMs).shownCount() == 0);
+    }
+
+    void command(List<byte[]> words) {
+        endStrings();
+        KeyPayload.command(payload, words);
         replies++;
     }
 
-    /// {@return whether it is a hash whose fields have all expired}
-    private boolean isEmptyHash(int ref) {
-        return TimedHash.is(Entry.kind(context.entry(ref)))
-                && context.values().hashes().open(ref).seenAt(context.nowMs()).shownCount() == 0;
+    void select(long database) {
+        command(List.of(KeyPayload.word("SELECT"), number(database)));
+    }
+
+    private static byte[] number(long value) {
+        return KeyPayload.word(Long.toString(value));
+    }
+
+    /// Adds a short value as [Mode#COPY] says. Strings go with the commands that cost both nodes least.
+    void copy(int slot, int ref) {
+        long entry = context.entry(ref);
+        if (!ValueKind.isString(Entry.kind(entry))) {
+            restore(ref, Mode.COPY, DataFormat.COMMON);
+        } else if (Entry.expires(entry)) {
+            KeyPayload.header(payload, '*', 5);
+            KeyPayload.bulk(payload, SET);
+            pair(entry);
+            KeyPayload.bulk(payload, PXAT);
+            KeyPayload.bulk(payload, number(Entry.expireAtMs(entry)));
+            replies++;
+        } else {
+            if (slot != stringSlot || stringCount == STRINGS_MAX) {
+                endStrings();
+            }
+            stringSlot = slot;
+            strings[stringCount++] = ref;
+            stringBytes += Entry.bytes(entry);
+        }
+    }
+
+    private void endStrings() {
+        if (stringCount == 0) {
+            return;
+        }
+        KeyPayload.header(payload, '*', 1 + 2 * stringCount);
+        KeyPayload.bulk(payload, MSET);
+        for (int i = 0; i < stringCount; i++) {
+            pair(context.entry(strings[i]));
+        }
+        stringCount = 0;
+        stringBytes = 0;
+        replies++;
+    }
+
+    private void pair(long entry) {
+        KeyPayload.bulk(payload, Entry.key(entry), Entry.keyBytes(entry));
+        KeyPayload.bulk(payload, Entry.value(entry), Entry.valueBytes(entry));
+    }
+
+    /// Adds the RESTORE of a short value.
+    void restore(int ref, Mode mode, DataFormat format) {
+        ByteBuf dump = dump(ref, format);
+        try {
+            beginRestore(ref, mode, dump.readableBytes());
+            payload.writeBytes(dump);
+            endRestore(mode);
+        } finally {
+            dump.release();
+        }
+    }
+
+    /// {@return the whole DUMP payload of an entry, which the caller must release}
+    ByteBuf dump(int ref, DataFormat format) {
+        return EntryDump.of(context, ref, nowMs, format);
+    }
+
+    /// Adds what comes before the payload in a RESTORE.
+    void beginRestore(int ref, Mode mode, int dumpBytes) {
+        long entry = context.entry(ref);
+        long expiry =
+                Entry.expires(entry)
+                        ? Math.max(1, Entry.expireAtMs(entry) - (mode == Mode.COPY ? 0 : nowMs))
+                        : 0;
+        endStrings();
+        KeyPayload.header(payload, '*', 4 + mode.options);
+        KeyPayload.bulk(payload, context.services().clusterEnabled() ? RESTORE_ASKING : RESTORE);
+        KeyPayload.bulk(payload, Entry.key(entry), Entry.keyBytes(entry));
+        KeyPayload.bulk(payload, number(expiry));
+        KeyPayload.header(payload, '$', dumpBytes);
+    }
+
+    /// Adds the next piece of a long payload.
+    void piece(ByteBuf dump) {
+        payload.writeBytes(dump, Math.min(BYTES, dump.readableBytes()));
+    }
+
+    void endRestore(Mode mode) {
+        KeyPayload.endLine(payload);
+        for (int i = 0; i < mode.options; i++) {
+            KeyPayload.bulk(payload, OPTIONS.get(i));
+        }
+        replies++;
     }
 }

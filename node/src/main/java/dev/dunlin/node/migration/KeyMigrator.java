@@ -3,10 +3,12 @@ package dev.dunlin.node.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.KeyName;
 import dev.dunlin.node.command.MigrateRequest;
 import dev.dunlin.node.command.Migrator;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.resp.ReplyLines;
 import dev.dunlin.node.resp.RespError;
 import io.netty.bootstrap.Bootstrap;
@@ -17,15 +19,14 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.util.concurrent.Future;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Sends keys to other nodes over connections of its own, one for each transfer at a time.
 ///
@@ -34,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: owned by the node's loop.
 public final class KeyMigrator implements Migrator {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyMigrator.class);
+
     /// The longest reply line from the target, in bytes.
     private static final int LINE_BYTES_MAX = 64 * 1024;
 
@@ -54,6 +57,7 @@ public final class KeyMigrator implements Migrator {
     private final Set<KeyName> underWay = new HashSet<>();
     private final Set<Transfer> transfers = new LinkedHashSet<>();
     private final IdleLinks links = new IdleLinks();
+    private boolean retryDue;
 
     public KeyMigrator(NodeLoop loop, ChannelFactory<Channel> sockets, Arrivals arrivals) {
         this.loop = loop;
@@ -72,10 +76,22 @@ public final class KeyMigrator implements Migrator {
     }
 
     @Override
-    public void send(MigrateRequest request, Consumer<Answer> onDone) {
+    public void retryHeldSoon() {
+        if (!retryDue) {
+            retryDue = true;
+            loop.submitNextTurn(() -> {
+                retryDue = false;
+                loop.turn();
+                arrivals.settled();
+            });
+        }
+    }
+
+    @Override
+    public void send(CommandContext context, MigrateRequest request, Consumer<Answer> onDone) {
         request.keys().forEach(key -> underWay.add(name(request, key)));
         Channel link = links.take(request.session());
-        var transfer = new Transfer(request, onDone, link != null);
+        var transfer = new Transfer(context, request, onDone, link != null);
         transfers.add(transfer);
         if (link != null) {
             link.pipeline().addLast(transfer);
@@ -131,102 +147,142 @@ public final class KeyMigrator implements Migrator {
 
     /// One MIGRATE: its connection, and the replies that are still to come.
     private final class Transfer extends SimpleChannelInboundHandler<ByteBuf> {
+        private final CommandContext commands;
         private final MigrateRequest request;
         private final Consumer<Answer> onDone;
         private final ReplyLines lines = new ReplyLines(LINE_BYTES_MAX);
-        private final List<byte[]> arrived = new ArrayList<>();
-        private @Nullable String refusal;
-        private int replies;
+        private final OutgoingKeys keys;
         private boolean done;
         private @Nullable Answer outcome;
         private @Nullable ChannelHandlerContext connection;
-        private boolean sent;
-        private @Nullable Future<?> timeout;
+        private boolean writing;
+        private long progressMs;
+        private @Nullable Timer timeout;
 
-        /// Whether the connection has been used before, and the payload is kept, because the other node may have closed it just now.
+        /// Whether the connection has been used before and has not answered yet, so that the other node may have closed it just now.
         private boolean reused;
 
-        Transfer(MigrateRequest request, Consumer<Answer> onDone, boolean reused) {
+        Transfer(
+                CommandContext commands,
+                MigrateRequest request,
+                Consumer<Answer> onDone,
+                boolean reused) {
+            this.commands = commands;
+            this.keys = new OutgoingKeys(commands, request);
             this.request = request;
             this.onDone = onDone;
             this.reused = reused;
         }
 
         void connectFailed() {
-            request.payload().release();
+
             finish(failed("IOERR error or timeout connecting to the client"));
         }
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
             if (done) {
-                request.payload().release();
                 context.close();
                 return;
             }
+            loop.turn();
             begin(context);
         }
 
         void begin(ChannelHandlerContext context) {
             connection = context;
-            timeout =
-                    context.executor()
-                            .schedule(
-                                    () -> {
-                                        finish(
-                                                failed(
-                                                        "IOERR error or timeout "
-                                                                + (sent ? "reading" : "writing")
-                                                                + " to target instance"));
-                                        context.close();
-                                    },
-                                    request.timeoutMs(),
-                                    TimeUnit.MILLISECONDS);
-            context.writeAndFlush(
-                            reused ? request.payload().retainedDuplicate() : request.payload())
-                    .addListener(written -> sent = written.isSuccess());
+            progressMs = loop.nowMs();
+            watch(context);
+            write(context);
         }
 
-        @Override
-        protected void channelRead0(ChannelHandlerContext context, ByteBuf received) {
-            for (String line = lines.next(received);
-                    line != null && !done;
-                    line = lines.next(received)) {
-                onReply(line);
-            }
-            if (replies == request.replies() && refusal == null && !received.isReadable()) {
-                connection = null;
-                context.pipeline().remove(this);
-                links.keep(request.session(), context.channel());
-            } else if (done || lines.isTooLong()) {
+        /// As in Redis, the time limit is for each step, and not for the whole transfer.
+        private void watch(ChannelHandlerContext context) {
+            long leftMs = request.timeoutMs() - (loop.nowMs() - progressMs);
+            if (leftMs > 0) {
+                timeout = loop.timer(leftMs, () -> watch(context));
+            } else {
+                broken();
                 context.close();
             }
         }
 
-        private void forgetPayload() {
-            if (reused) {
-                reused = false;
-                request.payload().release();
+        private void broken() {
+            finish(
+                    failed(
+                            "IOERR error or timeout "
+                                    + (writing ? "writing" : "reading")
+                                    + " to target instance"));
+        }
+
+        /// Sends a batch. The next one follows when the socket has taken it.
+        private void write(ChannelHandlerContext context) {
+            writing = true;
+            ByteBuf payload;
+            try {
+                payload = KeyBatch.of(commands, loop, keys::fill).payload();
+            } catch (OutOfMemoryError e) {
+                LOG.warn("keys not sent reason=\"{}\"", e.getMessage());
+                context.close();
+                return;
+            }
+            context.writeAndFlush(payload)
+                    .addListener(written -> {
+                        if (!written.isSuccess()) {
+                            context.close();
+                        } else if (keys.hasUnsent() || keys.isAnswered()) {
+                            loop.timer(
+                                    0,
+                                    () -> {
+                                        writing = false;
+                                        proceed(context);
+                                    });
+                        } else {
+                            writing = false;
+                        }
+                    });
+        }
+
+        private void proceed(ChannelHandlerContext context) {
+            progressMs = loop.nowMs();
+            if (done) {
+                return;
+            }
+            if (keys.isAnswered()) {
+                answered(context);
+            } else if (keys.hasUnsent() && !writing) {
+                write(context);
             }
         }
 
-        private void onReply(String text) {
-            forgetPayload();
-            int key = replies - (request.replies() - request.keys().size());
-            replies++;
-            if (text.startsWith("-")) {
-                if (refusal == null) {
-                    refusal = text.substring(1);
-                }
-            } else if (key >= 0) {
-                arrived.add(request.keys().get(key));
+        private void answered(ChannelHandlerContext context) {
+            RespError error = keys.error();
+            connection = null;
+            // First, because the client's next MIGRATE may be waiting already.
+            if (error == null && context.channel().isActive()) {
+                context.pipeline().remove(this);
+                links.keep(request.session(), context.channel());
             }
-            if (replies == request.replies()) {
-                String refused = refusal;
-                finish(
-                        refused == null
-                                ? new Answer.Done()
-                                : failed("ERR Target instance replied with error: " + refused));
+            finish(error == null ? new Answer.Done() : new Answer.Failed(error));
+            if (error != null) {
+                context.close();
+            }
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf received) {
+            reused = false;
+            while (!done && !keys.isAnswered()) {
+                String line = lines.next(received);
+                if (line == null) {
+                    break;
+                }
+                keys.replied(line);
+            }
+            loop.turn();
+            proceed(context);
+            if (received.isReadable() || lines.isTooLong()) {
+                context.channel().close();
             }
         }
 
@@ -236,16 +292,12 @@ public final class KeyMigrator implements Migrator {
                 // Nothing has arrived, or the target refuses the same keys again.
                 stopWaiting();
                 transfers.remove(this);
-                var again = new Transfer(request, onDone, false);
+                var again = new Transfer(commands, request, onDone, false);
                 transfers.add(again);
                 connect(again, request);
                 return;
             }
-            finish(
-                    failed(
-                            "IOERR error or timeout "
-                                    + (sent ? "reading" : "writing")
-                                    + " to target instance"));
+            broken();
         }
 
         @Override
@@ -269,14 +321,15 @@ public final class KeyMigrator implements Migrator {
 
         private void stopWaiting() {
             done = true;
-            Future<?> running = timeout;
+            keys.close();
+            Timer running = timeout;
             if (running != null) {
-                running.cancel(false);
+                running.cancel();
             }
         }
 
         private boolean deletes() {
-            return !request.copy() && !arrived.isEmpty();
+            return !request.copy() && !keys.arrived().isEmpty();
         }
 
         void settleIfAnswered() {
@@ -297,18 +350,18 @@ public final class KeyMigrator implements Migrator {
             if (open != null) {
                 open.close();
             }
-            arrived.clear();
+            keys.arrived().clear();
             end(new Answer.Failed(RespError.UNBLOCKED_BY_ROLE_CHANGE));
             // Not in the middle of a batch of commands, one of which may have changed the role.
             loop.submit(arrivals::settled);
         }
 
         private void end(Answer answer) {
-            forgetPayload();
+
             transfers.remove(this);
             request.keys().forEach(key -> underWay.remove(name(request, key)));
             if (deletes()) {
-                arrivals.delete(request.database(), arrived);
+                arrivals.delete(request.database(), keys.arrived());
             }
             onDone.accept(answer);
         }

@@ -27,6 +27,9 @@ final class SlotExport {
     /// How long the rest of the keys may take while clients wait. It leaves the target time for its replicas.
     static final long REST_MS_MAX = 1500;
 
+    /// How long the writers of long values may wait before the other clients do.
+    private static final long FROZEN_MS_MAX = 10_000;
+
     /// How long a claim may take to become known.
     private static final long NEWS_MS = 500;
 
@@ -78,6 +81,8 @@ final class SlotExport {
         COPY,
         /// Send keys that have changed.
         RESEND,
+        /// Send the long values that have changed, and let their writers wait; see [SlotCopy].
+        RESEND_LONG,
         /// Ask the target to be ready; it answers with the newest epoch under which it may claim the slots.
         PREPARE,
         TAKE
@@ -93,6 +98,9 @@ final class SlotExport {
     private int roundLeft;
     private int roundKeys = Integer.MAX_VALUE;
     private int longRounds;
+    private boolean longKeyChanged;
+    private boolean frozen;
+    private long frozenSinceMs;
     private long heldSinceMs;
     private long epochMax;
 
@@ -149,7 +157,7 @@ final class SlotExport {
                     case AUTHENTICATING -> Step.AUTHENTICATE;
                     case ESTABLISHING -> Step.ESTABLISH;
                     case COPYING -> Step.COPY;
-                    case CATCHING_UP -> catchUp(changedKeys);
+                    case CATCHING_UP -> catchUp(changedKeys, nowMs);
                     case HOLDING -> changedKeys > 0 ? Step.RESEND : take();
                     case CONNECTING, PREPARING, TAKING, SUCCESS, CANCELLED, FAILED -> Step.WAIT;
                 };
@@ -160,7 +168,7 @@ final class SlotExport {
         return step;
     }
 
-    private Step catchUp(int changedKeys) {
+    private Step catchUp(int changedKeys, long nowMs) {
         if (roundLeft > 0 && changedKeys > 0) {
             return Step.RESEND;
         }
@@ -171,6 +179,13 @@ final class SlotExport {
         roundLeft = changedKeys;
         if (changedKeys > REST_KEYS && longRounds < LONG_ROUNDS_MAX) {
             return Step.RESEND;
+        }
+        if (longKeyChanged && !frozen) {
+            frozen = true;
+            frozenSinceMs = nowMs;
+            roundKeys = Integer.MAX_VALUE;
+            longRounds = 0;
+            return Step.RESEND_LONG;
         }
         state = State.PREPARING;
         return Step.PREPARE;
@@ -197,6 +212,20 @@ final class SlotExport {
     void copied() {
         Invariant.check(state == State.COPYING, "copied once", state);
         state = State.CATCHING_UP;
+    }
+
+    /// {@return whether a long value that changes can still wait for [Step#RESEND_LONG]}
+    boolean putsOffLongKeys() {
+        return !frozen && state.compareTo(State.PREPARING) < 0;
+    }
+
+    void longKeyChanged() {
+        longKeyChanged = true;
+    }
+
+    /// A part of a long request has left, so the target is not silent.
+    void progressed(long nowMs) {
+        askedMs = nowMs;
     }
 
     /// So many changed keys are on their way.
@@ -271,6 +300,8 @@ final class SlotExport {
             }
         } else if (state == State.HOLDING && nowMs - heldSinceMs > REST_MS_MAX) {
             fail("Timed out before streaming completed");
+        } else if (frozen && nowMs - frozenSinceMs > FROZEN_MS_MAX) {
+            fail("Timed out while sending long values that keep changing");
         } else if (asked && nowMs - askedMs > silenceMsMax) {
             fail("Timed out after too long with no interaction");
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
@@ -8,6 +9,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.command.SlotMove;
+import dev.dunlin.node.command.Watches;
 import dev.dunlin.node.command.WriteLog;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
@@ -22,6 +24,7 @@ import java.util.random.RandomGenerator;
 ///
 /// Thread: owned by the node's loop.
 public final class SlotMoves implements SlotMigrations {
+    private final NodeLoop loop;
     private final ClusterSide cluster;
     private final CommandContext context;
     private final MoveLog log;
@@ -45,6 +48,7 @@ public final class SlotMoves implements SlotMigrations {
             ClusterSide cluster,
             Runnable retryHeld,
             RandomGenerator random) {
+        this.loop = loop;
         this.cluster = cluster;
         this.context = context;
         log = new MoveLog(() -> settings.get(Directives.CLUSTER_SLOT_MIGRATION_LOG_MAX_LEN));
@@ -132,6 +136,14 @@ public final class SlotMoves implements SlotMigrations {
     public void lost(SlotSet slots) {
         lost = lost.union(slots);
         look();
+        // This node will not hear of further changes, so EXEC cannot rely on these keys.
+        for (int i = 0; i < context.keyspace().databases() && !context.watches().isEmpty(); i++) {
+            context.watches()
+                    .databaseChanged(
+                            i,
+                            key -> new Watches.Fate(slots.contains(Slot.ofKey(key)), false, false));
+        }
+        context.runner().checkBlocked(loop.unixMs());
     }
 
     /// {@return whether a command must wait, because its slots are about to change their owner}

@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.ClientLink;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.KeyName;
 import dev.dunlin.node.command.KeyPayload;
 import dev.dunlin.node.loop.NodeLoop;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,13 +43,8 @@ final class SlotSender implements TargetLink.Listener {
     private final MoveRecord record;
     private final SlotExport rules;
     private final List<String> credentials;
-    private final SlotWalk walk;
-    private final ChangedKeys changed;
-    private final Client myself = new Client(0, ClientLink.NONE, 0, true);
+    private final SlotCopy copy;
     private @Nullable TargetLink link;
-
-    /// The database that the connection has selected.
-    private int selected;
 
     /// The state in which a test wants the move to stand still, and what it would do next.
     private String haltAt = "";
@@ -80,8 +75,7 @@ final class SlotSender implements TargetLink.Listener {
         this.slots = slots;
         this.rules = rules;
         this.credentials = credentials;
-        this.walk = new SlotWalk(context.keyspace(), slots);
-        this.changed = new ChangedKeys(nameBytesMax);
+        this.copy = new SlotCopy(context, slots, rules, nameBytesMax);
     }
 
     SlotSet slots() {
@@ -109,13 +103,16 @@ final class SlotSender implements TargetLink.Listener {
 
     /// {@return whether a change to this slot must be noted} What was not copied yet will be copied as it is then.
     boolean concerns(int slot) {
-        return rules.copies() && slots.contains(slot) && walk.hasReached(slot);
+        return rules.copies() && slots.contains(slot) && copy.walk().hasReached(slot);
     }
 
     void changed(KeyName key) {
-        if (!changed.add(key)) {
-            rules.fail("Too many keys have changed during the migration");
-        }
+        copy.changed(key);
+    }
+
+    /// {@return the keys that nobody may write to until the move ends}
+    Set<KeyName> frozen() {
+        return copy.frozen();
     }
 
     /// Looks at what has changed without the target.
@@ -148,6 +145,7 @@ final class SlotSender implements TargetLink.Listener {
     }
 
     void close() {
+        copy.close();
         TargetLink open = link;
         if (open != null) {
             open.close();
@@ -176,8 +174,14 @@ final class SlotSender implements TargetLink.Listener {
         }
         record.heard(loop.nowMs());
         record.bytesUnderWay(0);
-        rules.answered(number, clockMs.getAsLong());
-        proceed();
+        if (copy.hasLong() && !rules.state().isLast()) {
+            rules.progressed(clockMs.getAsLong());
+            send(copy::continueLong);
+            progress();
+        } else {
+            rules.answered(number, clockMs.getAsLong());
+            proceed();
+        }
     }
 
     @Override
@@ -196,11 +200,15 @@ final class SlotSender implements TargetLink.Listener {
     private void proceed() {
         progress();
         SlotExport.State state = rules.state();
-        SlotExport.Step step = rules.next(changed.size(), clockMs.getAsLong());
-        progress();
         // The first keys are sent in any case, so that the move stops in the middle.
-        boolean begins = step == SlotExport.Step.COPY && !walk.hasBegun();
-        if (!begins && (haltAt.equals(state.word()) || haltAt.equals(rules.state().word()))) {
+        if (haltAt.equals(state.word())
+                && (state != SlotExport.State.COPYING || copy.walk().hasBegun())) {
+            halted = this::proceed;
+            return;
+        }
+        SlotExport.Step step = rules.next(copy.changedKeys(), clockMs.getAsLong());
+        progress();
+        if (rules.state() != state && haltAt.equals(rules.state().word())) {
             halted = () -> carryOut(step);
         } else {
             carryOut(step);
@@ -229,8 +237,9 @@ final class SlotSender implements TargetLink.Listener {
             case AUTHENTICATE ->
                     ask(Stream.concat(Stream.of("AUTH"), credentials.stream()).toList());
             case ESTABLISH -> ask(offer());
-            case COPY -> copy();
-            case RESEND -> resend();
+            case COPY -> send(copy::copy);
+            case RESEND -> send(copy::resend);
+            case RESEND_LONG -> send(copy::resendLong);
             case PREPARE -> ask(List.of("CLUSTER", "SYNCSLOTS", "PREPARE"));
             case TAKE -> ask(List.of("CLUSTER", "SYNCSLOTS", "TAKE"));
         }
@@ -250,59 +259,18 @@ final class SlotSender implements TargetLink.Listener {
     }
 
     private void ask(List<String> words) {
-        ByteBuf request = PooledByteBufAllocator.DEFAULT.directBuffer();
-        KeyPayload.command(request, words.stream().map(KeyPayload::word).toList());
-        send(request, 1);
+        send(batch -> batch.command(words.stream().map(KeyPayload::word).toList()));
     }
 
-    private void copy() {
-        KeyBatch batch = batch();
-        boolean more = true;
-        while (more && !batch.isFull()) {
-            more = walk.next(batch::add);
+    private void send(Consumer<KeyBatch> filler) {
+        KeyBatch batch;
+        try {
+            batch = KeyBatch.of(context, loop, filler);
+        } catch (OutOfMemoryError e) {
+            rules.fail("No memory for buffers: " + e.getMessage());
+            return;
         }
-        if (!more) {
-            rules.copied();
-        }
-        send(batch);
-    }
-
-    private void resend() {
-        KeyBatch batch = batch();
-        int keys = 0;
-        for (KeyName key = changed.poll(); key != null; key = changed.poll()) {
-            batch.add(key);
-            keys++;
-            if (batch.isFull()) {
-                break;
-            }
-        }
-        rules.resent(keys);
-        send(batch);
-    }
-
-    private KeyBatch batch() {
-        context.enter(myself, loop.unixMs());
-        return new KeyBatch(context, selected);
-    }
-
-    private void send(KeyBatch batch) {
-        selected = batch.database();
-        if (batch.replies() > 0) {
-            send(batch.payload(), batch.replies());
-        } else {
-            batch.payload().release();
-            loop.submitNextTurn(() -> answered(0));
-        }
-    }
-
-    private void send(ByteBuf request, int replies) {
-        record.bytesUnderWay(request.readableBytes());
-        TargetLink open = link;
-        if (open == null) {
-            request.release();
-        } else {
-            open.send(request, replies);
-        }
+        record.bytesUnderWay(batch.payload().readableBytes());
+        requireNonNull(link).send(batch.payload(), batch.replies());
     }
 }

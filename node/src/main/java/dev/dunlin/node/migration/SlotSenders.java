@@ -24,6 +24,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /// The moves of slots away from this node: it starts them, tells them which keys have changed, and keeps clients away from slots that
@@ -198,8 +199,24 @@ final class SlotSenders implements KeyChanges {
 
     /// {@return whether a command must wait, because its slots are about to change their owner}
     boolean holds(Client client, Command command, Args args) {
+        if (running.isEmpty() || !cluster.view().health().ok()) {
+            return false;
+        }
+        for (int i = 0; i < running.size(); i++) {
+            Set<KeyName> frozen = running.get(i).frozen();
+            if (!frozen.isEmpty()
+                    && routing.mayWrite(client, command)
+                    && routing.mayUse(
+                            context,
+                            client,
+                            command,
+                            args,
+                            (database, its, key) ->
+                                    frozen.contains(new KeyName(database, its.copy(key))))) {
+                return true;
+            }
+        }
         return !held.isEmpty()
-                && cluster.view().health().ok()
                 && routing.mayUse(
                         context,
                         client,

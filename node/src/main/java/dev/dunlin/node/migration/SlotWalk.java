@@ -7,7 +7,7 @@ import dev.dunlin.node.command.KeyName;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.offheap.Entry;
-import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /// Goes through the keys of some slots, a few at a time, slot by slot and in each through all databases. A key that is there all the
 /// time is visited at least once; one that comes or goes meanwhile may be missed.
@@ -36,15 +36,25 @@ final class SlotWalk {
         return begun;
     }
 
-    /// Visits the next few keys.
+    /// {@return the slot of the entry that is being visited}
+    int slot() {
+        return slot;
+    }
+
+    /// {@return the database of the entry that is being visited}
+    int database() {
+        return database;
+    }
+
+    /// Visits the next few entries.
     ///
     /// @return false when there are no more
-    boolean next(Consumer<KeyName> visitor) {
+    boolean next(IntConsumer visitor) {
         begun = true;
         while (slot >= 0) {
             Database current = keyspace.database(database);
             if (current.slotSize(slot) > 0) {
-                cursor = current.scan(slot, cursor, ref -> visitor.accept(name(ref)));
+                cursor = current.scan(slot, cursor, visitor);
                 if (cursor == 0) {
                     advance();
                 }
@@ -56,7 +66,8 @@ final class SlotWalk {
         return false;
     }
 
-    private KeyName name(int ref) {
+    /// {@return the name of the entry that is being visited}
+    KeyName name(int ref) {
         long entry = keyspace.allocator().address(ref);
         return new KeyName(database, CommandContext.copy(Entry.key(entry), Entry.keyBytes(entry)));
     }

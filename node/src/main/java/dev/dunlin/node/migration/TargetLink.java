@@ -88,7 +88,7 @@ final class TargetLink extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
-    /// Sends a request, and releases it. The last one must have been answered.
+    /// Sends a request, and releases it. The last one must have been answered. One that gets no replies counts as answered when the socket has taken it.
     void send(ByteBuf request, int replies) {
         Channel open = channel;
         if (open == null || closed) {
@@ -97,7 +97,12 @@ final class TargetLink extends SimpleChannelInboundHandler<ByteBuf> {
         }
         error = null;
         repliesLeft = replies;
-        open.writeAndFlush(request);
+        open.writeAndFlush(request)
+                .addListener(written -> {
+                    if (replies == 0 && written.isSuccess()) {
+                        loop.submitNextTurn(() -> tell(() -> listener.answered(0)));
+                    }
+                });
     }
 
     void close() {
@@ -131,7 +136,8 @@ final class TargetLink extends SimpleChannelInboundHandler<ByteBuf> {
         if (line.startsWith("-") && error == null) {
             error = line;
         }
-        if (--repliesLeft == 0) {
+        // The target may refuse a long command before all of it has come.
+        if (--repliesLeft == 0 || (repliesLeft < 0 && error != null)) {
             String refusal = error;
             if (refusal == null) {
                 tell(() -> listener.answered(number(line)));

@@ -405,7 +405,7 @@ class FullNodeTest {
 
             assertThat(monitor.reply()).endsWith("\"k\" \"... (1 more arguments)\"");
             assertThat(c.call("RESTORE", "copy", "0", c.call("DUMP", "k").substring(1)))
-                    .endsWith("raise DUNLIN_HEAP");
+                    .isEqualTo("+OK");
         }
     }
 

@@ -27,6 +27,7 @@ class MigrateTest {
                 "MULTI\r\nSET k new\r\nEXEC\r\n",
                 "SELECT 1\r\nMULTI\r\nSELECT 0\r\nSET k new\r\nEXEC\r\n",
                 "EVAL \"return redis.call('set','k','new')\" 0\r\n",
+                "EVAL \"return redis.call('set','k','new')\" 1 another\r\n",
                 "SELECT 1\r\nSWAPDB 0 1\r\nSWAPDB 0 1\r\nSELECT 0\r\nSET k new\r\n"
             })
     void givenAKeyUnderWay_whenWritten_thenTheWriteComesAfterTheMove(String commands)

@@ -115,7 +115,9 @@ class SlotMigrationTest {
     }
 
     private static String[] options(String... more) {
-        List<String> all = new ArrayList<>(List.of("cluster-node-timeout", "2000"));
+        List<String> all =
+                new ArrayList<>(
+                        List.of("cluster-node-timeout", "2000", "enable-debug-command", "yes"));
         all.addAll(List.of(more));
         return all.toArray(String[]::new);
     }
@@ -125,11 +127,16 @@ class SlotMigrationTest {
         return reply.startsWith(":") ? Integer.parseInt(reply.substring(1)) : -1;
     }
 
-    /// Begins a move, and stops it for a minute when some keys have arrived.
+    private static void haltAt(Node source, String state) {
+        assertThat(TestNodes.ask(source, "DEBUG", "HALT-SLOT-MIGRATIONS", state)).isEqualTo("+OK");
+    }
+
+    /// Begins a move, and halts it when some keys have arrived.
     private void moveHalfway(Node from, Node to) {
+        haltAt(from, "snapshotting");
         move(from, to, "0", "8191");
         TestNodes.await("keys arrive", 20, () -> size(to) > 0);
-        TestNodes.ask(to, "CLIENT", "PAUSE", "60000", "WRITE");
+
         assertThat(size(to)).isLessThan(size(from));
         assertThat(state(from)).isEqualTo("snapshotting");
         assertThat(state(to)).isEqualTo("receiving-snapshot");
@@ -150,7 +157,7 @@ class SlotMigrationTest {
         Node target = nodes.get(1);
         moveHalfway(source, target);
         source.close();
-        TestNodes.ask(target, "CLIENT", "UNPAUSE");
+
         TestNodes.await("target knows", 20, () -> state(target).equals("failed"));
         TestNodes.await("copies are deleted", 20, () -> size(target) == 0);
     }
@@ -167,6 +174,52 @@ class SlotMigrationTest {
 
             assertThat(earlier.call("CLUSTER", "SYNCSLOTS", "PREPARE")).startsWith("-ERR");
             assertThat(later.call("CLUSTER", "SYNCSLOTS", "PREPARE")).startsWith(":");
+        }
+    }
+
+    @Test
+    void givenLongValuesAndWaitingClients_whenTheirSlotMoves_thenAllArriveAndAllAreTold()
+            throws Exception {
+        nodes.addAll(
+                TestNodes.primaries(
+                        dir, options("cluster-node-timeout", "15000"), "0 8191", "8192 16383"));
+        Node source = nodes.get(0);
+        Node target = nodes.get(1);
+        try (var watcher = new RawConnection(source.port());
+                var blocked = new RawConnection(source.port());
+                var subscriber = new RawConnection(source.port());
+                var cache = new RawConnection(source.port());
+                var writer = new RawConnection(source.port())) {
+            writer.call("EVAL", LongValuesTest.FILL, "1", "{b}");
+            watcher.call("WATCH", "{b}missing");
+            blocked.send("BLPOP {b}missing 0\r\n");
+            subscriber.call("SSUBSCRIBE", "{b}");
+            cache.call("HELLO", "3");
+            cache.call("CLIENT", "TRACKING", "ON");
+            cache.call("SCARD", "{b}set");
+            haltAt(source, "replicating");
+            move(source, target, "3300", "3300");
+            TestNodes.await("all are copied", 60, () -> size(target) == size(source));
+            assertThat(writer.call("HSET", "{b}hash", "late", "1")).isEqualTo(":1");
+            String digests = LongValuesTest.digests(source);
+
+            haltAt(source, "waiting-to-pause");
+            TestNodes.await("it is sent again", 60, () -> state(source).equals("waiting-to-pause"));
+            writer.send("HSET {b}hash later 1\r\n");
+            assertThat(watcher.call("HGET", "{b}hash", "late")).as("readers go on").isEqualTo("$1");
+            haltAt(source, "off");
+
+            assertThat(writer.reply()).startsWith("-MOVED 3300");
+            assertThat(blocked.reply()).startsWith("-MOVED 3300");
+            assertThat(subscriber.reply()).contains("sunsubscribe");
+            assertThat(cache.reply()).contains("invalidate", "{b}set");
+            TestNodes.await(
+                    "the watch ends",
+                    60,
+                    () -> TestNodes.info(source, "watching_clients").equals("0"));
+            watcher.call("MULTI");
+            assertThat(watcher.call("EXEC")).isEqualTo("*-1");
+            assertThat(LongValuesTest.digests(target)).isEqualTo(digests);
         }
     }
 
@@ -189,7 +242,7 @@ class SlotMigrationTest {
         assertThat(TestNodes.ask(source, "CLUSTER", "CANCELSLOTMIGRATIONS")).isEqualTo("+OK");
 
         assertThat(state(source)).isEqualTo("cancelled");
-        TestNodes.ask(target, "CLIENT", "UNPAUSE");
+        haltAt(source, "off");
         TestNodes.await("target knows", 20, () -> state(target).equals("failed"));
         TestNodes.await("copies are deleted", 20, () -> size(target) == 0);
     }
@@ -273,7 +326,7 @@ class SlotMigrationTest {
         // Before that, the move could still succeed.
         TestNodes.await(
                 "the target knows", 20, () -> TestNodes.ask(target, "ROLE").startsWith("[$slave"));
-        TestNodes.ask(target, "CLIENT", "UNPAUSE");
+        haltAt(source, "off");
         TestNodes.await("the move fails", 20, () -> state(source).equals("failed"));
         TestNodes.await("copies are deleted", 20, () -> size(heir) == 0);
         TestNodes.await("everywhere", 20, () -> size(target) == 0);

@@ -1,168 +1,293 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.generic;
 
-import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.keyspace.Database;
+import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.persistence.rdb.FieldTimesTrailer;
 import dev.dunlin.node.persistence.rdb.LongString;
 import dev.dunlin.node.persistence.rdb.RdbValue;
 import dev.dunlin.node.persistence.rdb.VectorElements;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.HashValue;
 import dev.dunlin.node.value.ListValue;
-import dev.dunlin.node.value.SetValue;
+import dev.dunlin.node.value.OpenValue;
 import dev.dunlin.node.value.SortedSetValue;
 import dev.dunlin.node.value.StreamPart;
 import dev.dunlin.node.value.StreamValue;
 import dev.dunlin.node.value.VectorSetValue;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/// Stores the value of a DUMP payload under the key in the first argument of RESTORE. The key must not exist.
+/// Builds the value of a DUMP payload among the drafts of the keyspace, a slice at a time. Nobody sees it before it is complete.
 ///
 /// Thread: the node's loop.
 final class RestoredValue {
+    /// The work of one slice, counted in bytes.
+    static final int SLICE_BYTES = 256 << 10;
+
+    /// Adding an element is as much work as copying so many bytes.
+    private static final int ELEMENT_BYTES = 200;
+
+    /// The part of the memory for data that must stay free, because the node ends when that is full.
+    private static final int RESERVED_PART = 64;
+
     private final CommandContext ctx;
-    private final Database database;
-    private final int slot;
-    private final long key;
-    private final int keyBytes;
+    private final Keyspace keyspace;
+    private final Database drafts;
+    private final RdbValue value;
     private final long hash;
     private final long expireAtMs;
+    private final boolean mark;
+    private int ref = CommandContext.MISSING;
+    private long work;
 
-    private RestoredValue(CommandContext ctx, Args args, long expireAtMs) {
+    // The key, valid during a slice.
+    private long key;
+    private int keyBytes;
+
+    RestoredValue(CommandContext ctx, RdbValue value, long hash, long expireAtMs) {
         this.ctx = ctx;
-        this.database = ctx.database();
-        this.slot = args.slot(1);
-        this.key = args.address(1);
-        this.keyBytes = args.bytes(1);
-        this.hash = args.hash(1);
+        this.keyspace = ctx.keyspace();
+        this.drafts = keyspace.drafts();
+        this.value = value;
+        this.hash = hash;
         this.expireAtMs = expireAtMs;
+        this.mark = keyspace.currentMark();
     }
 
-    /// @throws CommandException when an element occurs twice, or this node does not support the type; then nothing was stored
-    static void store(CommandContext ctx, Args args, RdbValue value, long expireAtMs) {
-        boolean stored;
-        try {
-            stored = new RestoredValue(ctx, args, expireAtMs).store(value);
-        } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot fail", e);
+    int ref() {
+        return ref;
+    }
+
+    /// {@return whether a snapshot has begun since the first slice} It would miss the elements that were there by then.
+    boolean isOutdated() {
+        return mark != keyspace.currentMark();
+    }
+
+    /// Adds the next slice. The key is the first argument.
+    ///
+    /// @return whether the value is complete
+    /// @throws CommandException when it is empty, has an element twice, is of a type that this node does not have, or does not fit
+    boolean advance(Args args) throws IOException {
+        key = args.address(1);
+        keyBytes = args.bytes(1);
+        work = 0;
+        requireRoom(0);
+        return switch (value) {
+            case RdbValue.StringBytes(byte[] bytes) -> block(ValueKind.STRING, bytes);
+            case LongString pieces -> string(pieces);
+            case RdbValue.Sketch(byte[] bytes) -> block(ValueKind.SKETCH, bytes);
+            case RdbValue.HashPairs pairs ->
+                    fill(
+                            ctx.values().hashes(),
+                            pairs,
+                            made -> made.put(counted(pairs.field()), counted(pairs.value())));
+            case RdbValue.TimedHashPairs pairs ->
+                    fill(ctx.values().hashes(), pairs, made -> addTimed(made, pairs));
+            case RdbValue.ListElements elements ->
+                    fill(ctx.values().lists(), elements, made -> push(made, elements.element()));
+            case RdbValue.SetMembers members ->
+                    fill(ctx.values().sets(), members, made -> made.add(counted(members.member())));
+            case RdbValue.ScoredMembers members -> sortedSet(members);
+            case RdbValue.StreamParts parts -> stream(parts);
+            // Not counted, and so in one slice: the builder knows one set at a time.
+            case VectorElements elements ->
+                    fill(ctx.values().vectorSets(), elements, made -> addVector(made, elements));
+            case RdbValue.Opaque _ -> throw new CommandException(RespError.BAD_DATA_FORMAT);
+        };
+    }
+
+    /// Gives the next fields of a complete hash their times.
+    ///
+    /// @return whether there are no more
+    boolean addTimes(Supplier<FieldTimesTrailer.@Nullable FieldTime> times) {
+        if (!(value instanceof RdbValue.HashPairs)) {
+            return true;
         }
-        if (!stored) {
+        HashValue made = open(ctx.values().hashes());
+        work = 0;
+        while (work < SLICE_BYTES) {
+            FieldTimesTrailer.FieldTime time = times.get();
+            if (time == null) {
+                return true;
+            }
+            made.expire(counted(time.field()), time.timeMs());
+            ref = made.ref();
+        }
+        return false;
+    }
+
+    /// Puts the complete value into the client's database, where its key must not exist.
+    void place(int slot) {
+        ctx.database().adopt(slot, ref, hash);
+        ref = CommandContext.MISSING;
+    }
+
+    /// Frees the value, unless it has been placed.
+    void discard() {
+        if (ref != CommandContext.MISSING) {
+            // A running snapshot must not take it for a key that it has yet to write.
+            Entry.mark(ctx.entry(ref), keyspace.currentMark());
+            drafts.delete(0, ref, hash);
+            ref = CommandContext.MISSING;
+        }
+    }
+
+    private void requireRoom(long bytes) {
+        long roomBytes =
+                keyspace.regionBytes()
+                        - keyspace.regionBytes() / RESERVED_PART
+                        - keyspace.usedBytes();
+        if (bytes > roomBytes && !ctx.client().fromPrimary()) {
+            throw new CommandException(RespError.OOM);
+        }
+    }
+
+    private static void require(boolean valid) {
+        if (!valid) {
             throw new CommandException(RespError.BAD_DATA_FORMAT);
         }
     }
 
-    private boolean store(RdbValue value) throws IOException {
-        return switch (value) {
-            case RdbValue.StringBytes(byte[] bytes) -> block(ValueKind.STRING, bytes);
-            case LongString _ -> throw Invariant.broken("only files are read in pieces");
-            case RdbValue.Sketch(byte[] bytes) -> block(ValueKind.SKETCH, bytes);
-            case RdbValue.HashPairs pairs ->
-                    ctx.values()
-                                    .hashes()
-                                    .createFrom(
-                                            database, slot, key, keyBytes, hash, expireAtMs, pairs)
-                            != HashValue.DUPLICATE_FIELD;
-            case RdbValue.TimedHashPairs pairs -> timedHash(pairs);
-            case RdbValue.ListElements elements -> list(elements);
-            case RdbValue.SetMembers members -> set(members);
-            case RdbValue.ScoredMembers members ->
-                    ctx.values()
-                                    .sortedSets()
-                                    .createFrom(
-                                            database,
-                                            slot,
-                                            key,
-                                            keyBytes,
-                                            hash,
-                                            expireAtMs,
-                                            members)
-                            != SortedSetValue.DUPLICATE_MEMBER;
-            case RdbValue.StreamParts parts -> stream(parts);
-            case VectorElements elements -> vectorSet(elements);
-            // A valid value of a type that this node does not support.
-            case RdbValue.Opaque _ -> false;
-        };
+    private byte[] counted(byte[] element) {
+        work += (long) ELEMENT_BYTES + element.length;
+        return element;
+    }
+
+    private <V extends OpenValue<V>> V open(V flyweight) {
+        return ref == CommandContext.MISSING
+                ? flyweight.create(drafts, 0, key, keyBytes, hash, expireAtMs)
+                : flyweight.open(drafts, 0, ref, hash);
+    }
+
+    /// @param add adds the current element, and tells whether it was new
+    private <V extends OpenValue<V>> boolean fill(
+            V flyweight, RdbValue.Collection elements, Predicate<V> add) throws IOException {
+        if (!elements.next()) {
+            require(ref != CommandContext.MISSING);
+            return true;
+        }
+        V made = open(flyweight);
+        do {
+            boolean fresh = add.test(made);
+            ref = made.ref();
+            require(fresh);
+        } while (work < SLICE_BYTES && elements.next());
+        return work < SLICE_BYTES;
+    }
+
+    private void insert(int kind, int bytes) {
+        requireRoom(bytes);
+        ref = drafts.insert(0, key, keyBytes, hash, kind, bytes, expireAtMs);
     }
 
     private boolean block(int kind, byte[] bytes) {
-        int ref = database.insert(slot, key, keyBytes, hash, kind, bytes.length, expireAtMs);
+        insert(kind, bytes.length);
         Memory.copyIn(bytes, 0, Entry.value(ctx.entry(ref)), bytes.length);
         return true;
     }
 
-    private boolean timedHash(RdbValue.TimedHashPairs pairs) throws IOException {
-        HashValue made =
-                ctx.values().hashes().create(database, slot, key, keyBytes, hash, expireAtMs);
-        while (pairs.next()) {
-            if (!made.put(pairs.field(), pairs.value())) {
-                database.delete(slot, made.ref(), hash);
-                return false;
-            }
-            if (pairs.timeMs() != HashValue.NO_TIME) {
-                made.expire(pairs.field(), pairs.timeMs());
-            }
+    private boolean string(LongString pieces) throws IOException {
+        if (ref == CommandContext.MISSING) {
+            insert(ValueKind.STRING, pieces.bytes());
         }
+        while (work < SLICE_BYTES && pieces.hasNext()) {
+            long to = Entry.value(ctx.entry(ref)) + pieces.position();
+            byte[] piece = counted(pieces.next());
+            Memory.copyIn(piece, 0, to, piece.length);
+        }
+        return !pieces.hasNext();
+    }
+
+    private boolean addTimed(HashValue made, RdbValue.TimedHashPairs pairs) {
+        boolean fresh = made.put(counted(pairs.field()), counted(pairs.value()));
+        if (fresh && pairs.timeMs() != HashValue.NO_TIME) {
+            made.expire(pairs.field(), pairs.timeMs());
+        }
+        return fresh;
+    }
+
+    private boolean push(ListValue made, byte[] element) {
+        made.pushAll(List.of(counted(element)));
         return true;
     }
 
-    private boolean list(RdbValue.ListElements elements) throws IOException {
-        ListValue made =
-                ctx.values().lists().create(database, slot, key, keyBytes, hash, expireAtMs);
-        while (elements.next()) {
-            made.pushAll(List.of(elements.element()));
+    private boolean sortedSet(RdbValue.ScoredMembers members) throws IOException {
+        SortedSetValue sets = ctx.values().sortedSets();
+        if (ref != CommandContext.MISSING) {
+            return fill(
+                    sets, members, made -> made.put(counted(members.member()), members.score()));
         }
-        return true;
+        require(members.count() > 0);
+        int made =
+                sets.createFrom(
+                        drafts, 0, key, keyBytes, hash, expireAtMs, new FirstSlice(members));
+        require(made != SortedSetValue.DUPLICATE_MEMBER);
+        ref = made;
+        return work < SLICE_BYTES;
     }
 
-    private boolean set(RdbValue.SetMembers members) throws IOException {
-        SetValue draft = ctx.values().setDrafts();
-        byte[] intset = members.blob();
-        if (intset != null) {
-            draft.draftOf(intset);
-        } else {
-            draft.draft(ValueKind.SET_INTSET);
-            while (members.next()) {
-                if (!draft.add(members.member())) {
-                    draft.discard();
-                    return false;
-                }
-            }
+    /// The first members of a sorted set, which decide on its encoding.
+    private final class FirstSlice implements SortedSetValue.Elements {
+        private final RdbValue.ScoredMembers all;
+
+        FirstSlice(RdbValue.ScoredMembers all) {
+            this.all = all;
         }
-        draft.attach(database, slot, key, keyBytes, hash, expireAtMs);
-        return true;
+
+        @Override
+        public boolean next() throws IOException {
+            return work < SLICE_BYTES && all.next();
+        }
+
+        @Override
+        public long count() {
+            return all.count();
+        }
+
+        @Override
+        public byte[] member() {
+            return counted(all.member());
+        }
+
+        @Override
+        public double score() {
+            return all.score();
+        }
     }
 
-    private boolean vectorSet(VectorElements elements) throws IOException {
-        VectorSetValue made =
-                ctx.values().vectorSets().create(database, slot, key, keyBytes, hash, expireAtMs);
-        boolean first = true;
-        while (elements.next()) {
-            List<byte[]> element = new ArrayList<>();
-            elements.addTo(element);
-            if (!ctx.values().vectorSetBuilder().add(made, element, first)) {
-                database.delete(slot, made.ref(), hash);
-                return false;
-            }
-            first = false;
+    private boolean addVector(VectorSetValue made, VectorElements elements) {
+        List<byte[]> element = new ArrayList<>();
+        elements.addTo(element);
+        boolean first = ref == CommandContext.MISSING;
+        if (!first) {
+            requireRoom(0);
         }
-        return true;
+        return ctx.values().vectorSetBuilder().add(made, element, first);
     }
 
     private boolean stream(RdbValue.StreamParts parts) throws IOException {
-        StreamValue made =
-                ctx.values().streams().create(database, slot, key, keyBytes, hash, expireAtMs);
-        for (StreamPart part = parts.next(); part != null; part = parts.next()) {
+        StreamValue made = open(ctx.values().streams());
+        ref = made.ref();
+        while (work < SLICE_BYTES) {
+            StreamPart part = parts.next();
+            if (part == null) {
+                return true;
+            }
             ctx.values().streamBuilder().add(made, part);
+            ref = made.ref();
+            work += ELEMENT_BYTES + part.bytes();
         }
-        return true;
+        return false;
     }
 }

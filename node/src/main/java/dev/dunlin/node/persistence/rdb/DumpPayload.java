@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.persistence.codec.Crc64;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -11,14 +10,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 
 /// What DUMP returns, and RESTORE and MIGRATE accept: one value without its key.
 ///
@@ -31,6 +25,7 @@ import java.util.Set;
 /// Thread: stateless. Nothing here blocks, because a payload is completely in memory.
 public final class DumpPayload {
     private static final int VERSION_BYTES = 2;
+    private static final int VERSION_WITH_TIMES = 12;
     static final int FOOTER_BYTES = VERSION_BYTES + Crc64.BYTES;
     private static final VarHandle I64 =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -42,6 +37,19 @@ public final class DumpPayload {
     public static void seal(ByteBuf out, int start) {
         out.writeShortLE(RdbWriter.VERSION);
         out.writeLongLE(Crc64.update(Crc64.START, out, start, out.writerIndex() - start));
+    }
+
+    /// Same, for a payload that fills the buffer and has the checksum `crc` so far. It gets the oldest version that has its type.
+    public static void sealSummed(ByteBuf out, long crc) {
+        int type = out.getByte(0);
+        int end = out.writerIndex();
+        if (type == RdbType.HASH_TIMED_VALKEY.code()) {
+            out.writeShortLE(RdbReader.VERSION_VALKEY);
+        } else {
+            out.writeShortLE(
+                    type == RdbType.HASH_METADATA.code() ? VERSION_WITH_TIMES : RdbWriter.VERSION);
+        }
+        out.writeLongLE(Crc64.update(crc, out, end, VERSION_BYTES));
     }
 
     /// {@return the payload of a value that has been read}
@@ -98,18 +106,6 @@ public final class DumpPayload {
         return (payload[footer] & 0xff) | ((payload[footer + 1] & 0xff) << 8);
     }
 
-    /// {@return the same for a payload in native memory}
-    public static boolean isIntact(long payload, int bytes) {
-        if (bytes < FOOTER_BYTES) {
-            return false;
-        }
-        long footer = payload + bytes - FOOTER_BYTES;
-        int version = Memory.getShort(footer) & 0xffff;
-        return RdbReader.reads(version)
-                && Memory.getLong(footer + VERSION_BYTES)
-                        == Crc64.update(Crc64.START, payload, bytes - Crc64.BYTES);
-    }
-
     /// Reads the value of a payload that is intact. When this returns, all of it was checked and reading the value cannot fail,
     /// so the old value of the key may be deleted. The array must not change while the value is in use.
     ///
@@ -128,31 +124,6 @@ public final class DumpPayload {
             return parse(payload, index, bytes, limits);
         } catch (RdbFormatException e) {
             throw e;
-        } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot fail", e);
-        }
-    }
-
-    /// {@return whether a field or member occurs twice in the value of a payload that [#decode] has accepted}
-    ///
-    /// Building the value would find duplicates too, but by then the old value of the key is deleted.
-    public static boolean hasDuplicates(byte[] payload, int index, int bytes, RdbLimits limits) {
-        try {
-            RdbValue value = parse(payload, index, bytes, limits);
-            if (!(value instanceof RdbValue.Collection elements)
-                    || value instanceof RdbValue.ListElements) {
-                return false;
-            }
-            Set<ByteBuffer> seen = new HashSet<>();
-            List<byte[]> element = new ArrayList<>();
-            while (elements.next()) {
-                element.clear();
-                elements.addTo(element);
-                if (!seen.add(ByteBuffer.wrap(element.getFirst()))) {
-                    return true;
-                }
-            }
-            return false;
         } catch (IOException e) {
             throw new UncheckedIOException("memory cannot fail", e);
         }

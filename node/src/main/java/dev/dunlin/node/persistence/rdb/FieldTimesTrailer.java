@@ -3,13 +3,11 @@ package dev.dunlin.node.persistence.rdb;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.dunlin.node.offheap.Memory;
 import io.netty.buffer.ByteBuf;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Stores when the fields of a hash expire in a DUMP payload, which every Redis since 7.0 reads as a hash without such times.
 ///
@@ -20,7 +18,7 @@ import java.util.List;
 /// This works because RESTORE ignores what is between the value and the footer, and the checksum covers it too. Redis before 7.4
 /// would refuse the types that 7.4 has for such hashes.
 ///
-/// Thread: stateless.
+/// Thread: one reader.
 public final class FieldTimesTrailer {
     /// A field and when it expires.
     ///
@@ -28,54 +26,52 @@ public final class FieldTimesTrailer {
     @SuppressWarnings("ArrayRecordComponent") // Handed over: nobody else keeps it.
     public record FieldTime(byte[] field, long timeMs) {}
 
-    private static final byte[] MARK = "dunlinHX".getBytes(US_ASCII);
-    private static final VarHandle I32 =
-            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle I64 =
-            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final long MARK =
+            ByteBuffer.wrap("dunlinHX".getBytes(US_ASCII)).order(ByteOrder.LITTLE_ENDIAN).getLong();
     private static final int END_BYTES = Integer.BYTES + 8;
     private static final int FIELD_BYTES_MIN = Integer.BYTES + Long.BYTES;
 
-    private FieldTimesTrailer() {}
+    /// Where in the payload the fields end, and where the next one begins.
+    private final int to;
 
-    /// Ends a trailer whose fields were written from `start` on: `u32 bytes, field, i64 time` each.
-    public static void end(ByteBuf out, int start) {
-        out.writeIntLE(out.writerIndex() - start);
-        out.writeBytes(MARK);
+    private int at;
+
+    /// Begins to read the trailer of an intact payload in native memory, which need not have one.
+    public FieldTimesTrailer(long payload, int payloadBytes) {
+        to = payloadBytes - DumpPayload.FOOTER_BYTES - END_BYTES;
+        boolean marked = to >= 0 && Memory.getLong(payload + to + Integer.BYTES) == MARK;
+        int bytes = marked ? Memory.getInt(payload + to) : 0;
+        at = bytes < 0 || bytes > to ? to : to - bytes;
     }
 
-    /// {@return the times in the trailer of a payload; empty when it has no trailer, or an invalid one}
+    /// Appends a field that is in native memory.
+    public static void add(RdbEncoder encoder, ByteBuf out, long field, int bytes, long timeMs) {
+        out.writeIntLE(bytes);
+        encoder.raw(out, field, bytes);
+        out.writeLongLE(timeMs);
+    }
+
+    /// Ends a trailer whose fields were written from `start` on, if there are any.
+    public static void end(ByteBuf out, int start) {
+        if (out.writerIndex() > start) {
+            out.writeIntLE(out.writerIndex() - start);
+            out.writeLongLE(MARK);
+        }
+    }
+
+    /// {@return the next field, or null when no valid one follows}
     ///
-    /// @param payload an intact payload
-    public static List<FieldTime> read(byte[] payload) {
-        int end = payload.length - DumpPayload.FOOTER_BYTES;
-        if (end < END_BYTES
-                || !Arrays.equals(payload, end - MARK.length, end, MARK, 0, MARK.length)) {
-            return List.of();
+    /// @param payload where the payload is now
+    public @Nullable FieldTime next(long payload, int fieldBytesMax) {
+        int room = to - at - FIELD_BYTES_MIN;
+        int bytes = room < 0 ? -1 : Memory.getInt(payload + at);
+        if (bytes < 0 || bytes > Math.min(room, fieldBytesMax)) {
+            return null;
         }
-        int to = end - END_BYTES;
-        int bytes = (int) I32.get(payload, to);
-        if (bytes < 0 || bytes > to) {
-            return List.of();
-        }
-        List<FieldTime> times = new ArrayList<>();
-        int at = to - bytes;
-        while (at < to) {
-            int left = to - at;
-            int fieldBytes = left < FIELD_BYTES_MIN ? -1 : (int) I32.get(payload, at);
-            if (fieldBytes < 0 || fieldBytes > left - FIELD_BYTES_MIN) {
-                return List.of();
-            }
-            at += Integer.BYTES;
-            byte[] field = Arrays.copyOfRange(payload, at, at + fieldBytes);
-            at += fieldBytes;
-            long timeMs = (long) I64.get(payload, at);
-            if (timeMs <= 0) {
-                return List.of();
-            }
-            times.add(new FieldTime(field, timeMs));
-            at += Long.BYTES;
-        }
-        return times;
+        byte[] field = new byte[bytes];
+        Memory.copyOut(payload + at + Integer.BYTES, field, 0, bytes);
+        at += FIELD_BYTES_MIN + bytes;
+        long timeMs = Memory.getLong(payload + at - Long.BYTES);
+        return timeMs > 0 ? new FieldTime(field, timeMs) : null;
     }
 }

@@ -148,7 +148,8 @@ class RdbInteropTest {
                                                     hash, 0, hash.length, RdbLimits.DEFAULT)))
                             .isEqualTo("hash " + text(pairs));
                     ByteBuf memory = memory(hash);
-                    assertThat(DumpPayload.isIntact(memory.memoryAddress(), hash.length)).isTrue();
+                    var reader = new PayloadReader(memory.memoryAddress(), hash.length);
+                    assertThat(reader.sum(hash.length) && reader.isIntact()).isTrue();
                     memory.release();
                 });
     }

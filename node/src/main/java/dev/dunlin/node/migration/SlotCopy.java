@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.migration;
+
+import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.KeyName;
+import dev.dunlin.node.persistence.snapshot.SlicedDump;
+import dev.dunlin.node.replication.DataFormat;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Which keys of leaving slots the target lacks: those that the walk has not reached, and those that have changed since they were sent.
+///
+/// A long value that changes would be sent in every round, and at last while all clients of the slots wait. So it is put off until the
+/// other keys have caught up. Then only those who write to it wait, from when it is read until the move ends.
+///
+/// Thread: owned by the node's loop.
+final class SlotCopy {
+    private final CommandContext context;
+    private final SlotExport rules;
+    private final SlotWalk walk;
+    private final ChangedKeys changed;
+
+    /// The keys that were found to be long, and those of them that are put off, due, and kept from changing.
+    private final ChangedKeys longKeys;
+
+    private final Set<KeyName> putOff = new LinkedHashSet<>();
+    private final SequencedSet<KeyName> due = new LinkedHashSet<>();
+    private final Set<KeyName> frozen = new HashSet<>();
+    private @Nullable LongKey current;
+
+    /// The database that the connection has selected.
+    private int selected;
+
+    /// @param nameBytesMax how much memory the names of changed keys may take
+    SlotCopy(CommandContext context, SlotSet slots, SlotExport rules, long nameBytesMax) {
+        this.context = context;
+        this.rules = rules;
+        this.walk = new SlotWalk(context.keyspace(), slots);
+        this.changed = new ChangedKeys(nameBytesMax);
+        this.longKeys = new ChangedKeys(nameBytesMax / 4);
+    }
+
+    SlotWalk walk() {
+        return walk;
+    }
+
+    int changedKeys() {
+        return changed.size();
+    }
+
+    /// {@return the keys that nobody may write to}
+    Set<KeyName> frozen() {
+        return frozen;
+    }
+
+    void changed(KeyName key) {
+        LongKey read =
+                current != null && current.isBeingRead() && current.name().equals(key)
+                        ? current
+                        : null;
+        if (rules.putsOffLongKeys() && longKeys.contains(key)) {
+            putOff.add(key);
+            rules.longKeyChanged();
+            if (read != null) {
+                close();
+            }
+        } else if (read != null) {
+            read.changed();
+        } else if (!due.contains(key) && !changed.add(key)) {
+            rules.fail("Too many keys have changed during the migration");
+        }
+    }
+
+    /// Adds the next keys of the walk.
+    void copy(KeyBatch batch) {
+        IntConsumer visitor = ref -> visit(batch, ref);
+        do {
+            if (!walk.next(visitor)) {
+                rules.copied();
+                return;
+            }
+        } while (due.isEmpty() && !batch.isFull());
+    }
+
+    private void visit(KeyBatch batch, int ref) {
+        if (batch.hasExpired(ref)) {
+            return;
+        }
+        if (SlicedDump.isLong(context.keyspace(), ref)) {
+            due.add(walk.name(ref));
+        } else {
+            select(batch, walk.database());
+            batch.copy(walk.slot(), ref);
+        }
+    }
+
+    /// Adds keys that have changed.
+    void resend(KeyBatch batch) {
+        for (KeyName key = changed.poll();
+                key != null;
+                key = due.isEmpty() && !batch.isFull() ? changed.poll() : null) {
+            rules.resent(1);
+            select(batch, key.database());
+            int ref = batch.find(key);
+            if (ref == CommandContext.MISSING) {
+                batch.command(List.of(CommandContext.DEL, key.name()));
+            } else if (SlicedDump.isLong(context.keyspace(), ref)) {
+                due.add(key);
+            } else {
+                batch.copy(Slot.ofKey(key.name()), ref);
+            }
+        }
+    }
+
+    /// Begins with the long keys that were put off.
+    void resendLong(KeyBatch batch) {
+        due.addAll(putOff);
+        putOff.clear();
+        continueLong(batch);
+    }
+
+    /// {@return whether [#continueLong] must fill the next batch}
+    boolean hasLong() {
+        return current != null || !due.isEmpty();
+    }
+
+    void continueLong(KeyBatch batch) {
+        LongKey key = current != null ? current : begin(due.removeFirst());
+        select(batch, key.name().database());
+        switch (key.advance(batch)) {
+            case MORE -> {
+                return;
+            }
+            case GONE -> batch.command(List.of(CommandContext.DEL, key.name().name()));
+            case TOO_LONG -> rules.fail(LongKey.TOO_LONG_TEXT);
+            case SENT -> {}
+        }
+        close();
+    }
+
+    private LongKey begin(KeyName name) {
+        // Without room for its name, it is sent again like a short key.
+        if (longKeys.add(name) && !rules.putsOffLongKeys()) {
+            frozen.add(name);
+        }
+        current = new LongKey(context, name, KeyBatch.Mode.COPY, DataFormat.COMMON);
+        return current;
+    }
+
+    private void select(KeyBatch batch, int database) {
+        if (database != selected) {
+            selected = database;
+            batch.select(database);
+        }
+    }
+
+    /// Frees the payload of a long value.
+    void close() {
+        if (current != null) {
+            current.close();
+            current = null;
+        }
+    }
+}

@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.node.persistence.rdb.DumpPayload;
+import dev.dunlin.node.persistence.rdb.RdbEncoder;
+import dev.dunlin.node.persistence.rdb.RdbType;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// MIGRATE and RESTORE of values that take many turns of the loop.
+class LongValuesTest {
+    private static final String[] DEBUG = {
+        "enable-debug-command", "yes", "repl-diskless-sync-delay", "0"
+    };
+
+    /// Creates a long value of each type, all in slot 3300.
+    static final String FILL =
+            """
+            for i = 1, 2000 do
+              local text = string.rep(redis.sha1hex(i), 8)
+              redis.call('HSET', '{b}hash', i, text)
+              redis.call('HSET', '{b}timed', i, text)
+              redis.call('SADD', '{b}set', text)
+              redis.call('ZADD', '{b}zset', i / 4, text)
+              redis.call('RPUSH', '{b}list', text)
+              redis.call('XADD', '{b}stream', i .. '-1', 'f', text)
+            end
+            redis.call('XGROUP', 'CREATE', '{b}stream', 'g', '0')
+            redis.call('HPEXPIREAT', '{b}timed', '9000000000000', 'FIELDS', 1, 7)
+            return redis.call('SETRANGE', '{b}string', 3000000, 'end')
+            """;
+
+    private static final String KEYS =
+            "{b}hash {b}timed {b}set {b}zset {b}list {b}stream {b}string";
+    private static final String FIELD_TIME = "HPEXPIRETIME {b}timed FIELDS 2 7 8";
+
+    private static final int SAVES = 30;
+
+    @TempDir private Path dir;
+
+    private static String ask(Node node, String line) {
+        return TestNodes.ask(node, line.split(" ", -1));
+    }
+
+    static String digests(Node node) {
+        return ask(node, "DEBUG DIGEST-VALUE " + KEYS) + ask(node, FIELD_TIME);
+    }
+
+    private static String[] migrate(int port) {
+        return ("MIGRATE 127.0.0.1 " + port + "  0 60000 KEYS " + KEYS).split(" ", -1);
+    }
+
+    @Test
+    void givenAllTypes_whenTheyMigrateWhileTheTargetSaves_thenItAndItsReplicaHaveThem()
+            throws Exception {
+        try (var source = TestNodes.start(dir.resolve("source"), DEBUG);
+                var target = TestNodes.start(dir.resolve("target"), DEBUG);
+                var replica = TestNodes.start(dir.resolve("replica"), DEBUG);
+                var mover = new RawConnection(source.port())) {
+            ask(replica, "REPLICAOF 127.0.0.1 " + target.port());
+            TestNodes.await("it follows", 60, () -> ask(replica, "ROLE").contains("$connected"));
+            assertThat(mover.call("EVAL", FILL, "0")).isEqualTo(":3000003");
+            String digests = digests(source);
+            var saves = new AtomicInteger();
+
+            mover.send(
+                    "MIGRATE 127.0.0.1 " + target.port() + " \"\" 0 60000 KEYS " + KEYS + "\r\n");
+            TestNodes.await(
+                    "all have left",
+                    120,
+                    () -> {
+                        if (saves.getAndIncrement() < SAVES) {
+                            ask(target, "BGSAVE");
+                        }
+                        return ask(source, "DBSIZE").equals(":0");
+                    });
+
+            assertThat(mover.reply()).isEqualTo("+OK");
+            assertThat(ask(target, "INFO commandstats")).contains("cmdstat_restore:calls=7,");
+            TestNodes.await("the replica has them", 60, () -> digests(replica).equals(digests));
+            TestNodes.await(
+                    "saved and loaded", 60, () -> ask(target, "DEBUG RELOAD").equals("+OK"));
+            assertThat(digests(target)).isEqualTo(digests).endsWith("[:9000000000000 :-1]");
+        }
+    }
+
+    @Test
+    void givenAllTypes_whenTheyMigrateToRedisAndBack_thenOnlyTheTimesOfFieldsAreLost()
+            throws Exception {
+        try (var node = TestNodes.start(dir, DEBUG);
+                var redis =
+                        new ServerProcess(
+                                ServerProcess.Kind.REDIS, dir, 1000, "--cluster-enabled", "no")) {
+            TestNodes.await("it answers", 60, redis::answers);
+            TestNodes.ask(node, "EVAL", FILL, "0");
+            String digests = digests(node);
+
+            assertThat(TestNodes.ask(node, migrate(redis.port()))).isEqualTo("+OK");
+            try (var there = new RawConnection(redis.port())) {
+                assertThat(there.call(migrate(node.port()))).isEqualTo("+OK");
+            }
+
+            assertThat(ask(node, "HPEXPIREAT {b}timed 9000000000000 NX FIELDS 1 7"))
+                    .isEqualTo("[:1]");
+            assertThat(digests(node)).isEqualTo(digests);
+        }
+    }
+
+    private static String payload(Consumer<ByteBuf> value) {
+        ByteBuf out = Unpooled.buffer();
+        value.accept(out);
+        DumpPayload.seal(out, 0);
+        return out.toString(StandardCharsets.ISO_8859_1);
+    }
+
+    @Test
+    void givenALongSet_whenItsLastMemberComesTwice_thenTheOldValueStays() throws Exception {
+        var encoder = new RdbEncoder(false);
+        String payload =
+                payload(out -> {
+                    encoder.length(out.writeByte(RdbType.SET.code()), 20_001);
+                    for (int i = 0; i <= 20_000; i++) {
+                        encoder.string(out, i % 20_000);
+                    }
+                });
+        try (var node = TestNodes.start(dir);
+                var c = new RawConnection(node.port())) {
+            c.call("SET", "k", "old");
+
+            assertThat(c.call("RESTORE", "k", "0", payload, "REPLACE"))
+                    .isEqualTo("-ERR Bad data format");
+
+            assertThat(c.call("GET", "k")).isEqualTo("$old");
+        }
+    }
+
+    /// Appends a compressed string of `1 + 264 * repeats` bytes.
+    private static void compressed(ByteBuf out, int repeats) {
+        out.writeByte(0xc3)
+                .writeByte(0x80)
+                .writeInt(2 + 3 * repeats)
+                .writeByte(0x80)
+                .writeInt(1 + 264 * repeats)
+                .writeShort('x');
+        for (int i = 0; i < repeats; i++) {
+            out.writeMedium(0xe0ff00);
+        }
+    }
+
+    @Test
+    void givenASmallHeap_whenCompressedStringsAreLonger_thenTheyAreStoredOrRefused()
+            throws Exception {
+        try (var node =
+                new ServerProcess(
+                        ServerProcess.Kind.DUNLIN,
+                        List.of(
+                                "-Xmx48m",
+                                "-XX:MaxDirectMemorySize=256m",
+                                "-XX:+ExitOnOutOfMemoryError"),
+                        dir,
+                        1000,
+                        "--cluster-enabled",
+                        "no")) {
+            TestNodes.await("it answers", 60, node::answers);
+            try (var c = new RawConnection(node.port())) {
+                assertThat(
+                                c.call(
+                                        "RESTORE",
+                                        "string",
+                                        "0",
+                                        payload(out -> compressed(out.writeByte(0), 200_000))))
+                        .isEqualTo("+OK");
+                assertThat(
+                                c.call(
+                                        "RESTORE",
+                                        "list",
+                                        "0",
+                                        payload(out ->
+                                                compressed(
+                                                        out.writeByte(1).writeByte(1), 100_000))))
+                        .endsWith("raise DUNLIN_HEAP");
+                assertThat(
+                                c.call(
+                                        "RESTORE",
+                                        "beyond",
+                                        "0",
+                                        payload(out -> compressed(out.writeByte(0), 2_100_000))))
+                        .isEqualTo("-ERR Bad data format");
+                assertThat(c.call("STRLEN", "string")).isEqualTo(":52800001");
+            }
+        }
+    }
+}
