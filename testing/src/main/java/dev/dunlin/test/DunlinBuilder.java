@@ -7,6 +7,9 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
 /// Describes the nodes to start; see [Dunlin#node] and [Dunlin#cluster].
@@ -62,6 +65,17 @@ public final class DunlinBuilder {
                 .anyMatch(BindException.class::isInstance);
     }
 
+    private static void startTogether(List<DunlinNode> nodes) {
+        try (var threads = Executors.newCachedThreadPool()) {
+            nodes.stream()
+                    .map(node -> CompletableFuture.runAsync(node::start, threads))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
     private Dunlin startOnce() {
         var time = new TestClock(clock);
         Workspace workspace = Workspace.create(layout);
@@ -72,7 +86,9 @@ public final class DunlinBuilder {
                         .toList();
         var dunlin = new Dunlin(layout.clustered(), nodes, time, workspace);
         try {
-            nodes.forEach(DunlinNode::start);
+            // A replica that finds no primary would try again only a second later.
+            startTogether(nodes.subList(0, layout.shards()));
+            startTogether(nodes.subList(layout.shards(), nodes.size()));
             dunlin.awaitReady();
             return dunlin;
         } catch (RuntimeException | Error e) {

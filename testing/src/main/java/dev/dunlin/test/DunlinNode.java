@@ -140,7 +140,9 @@ public final class DunlinNode {
             if (!replication.isReplica()) {
                 replication.requestAcks();
                 replication.endOfTurn();
-            } else if (member.status().offset() > 0) {
+            } else if (replication.dataOffset() > 0) {
+                own.reportToCluster();
+                member.bus().statusChanged();
                 member.bus()
                         .configure(
                                 BusSettings.engine(

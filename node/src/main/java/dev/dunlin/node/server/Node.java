@@ -656,6 +656,11 @@ public final class Node implements AutoCloseable, NodeServices {
         });
     }
 
+    /// Tells the bus how far replication is, without waiting for the next tick.
+    public void reportToCluster() {
+        clusterOrders.report();
+    }
+
     /// Begins to end the node's work as SHUTDOWN does. Any thread.
     ///
     /// @param options the directive that has the options for the signal that came
