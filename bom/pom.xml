@@ -20,6 +20,11 @@
     <dependencies>
       <dependency>
         <groupId>dev.dunlin</groupId>
+        <artifactId>dunlin-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dunlin</groupId>
         <artifactId>dunlin-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
