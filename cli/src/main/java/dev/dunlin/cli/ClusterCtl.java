@@ -3,6 +3,8 @@ package dev.dunlin.cli;
 
 import dev.dunlin.cli.command.Commands;
 import dev.dunlin.cli.command.Session;
+import io.grpc.netty.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
+import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
@@ -22,6 +24,7 @@ public final class ClusterCtl {
             System.setProperty("logback.configurationFile", "cli-logback.xml");
         }
         GRPC.setLevel(Level.OFF);
+        shortenStart();
         System.exit(run(systemTerminal(), Environment.system(), args));
     }
 
@@ -30,9 +33,18 @@ public final class ClusterCtl {
         return Commands.commandLine(new Session(terminal, environment)).execute(args);
     }
 
+    /// Turns off what libraries would set up at each start, although no command needs it.
+    private static void shortenStart() {
+        System.setProperty("picocli.disable.closures", "true");
+        System.setProperty("picocli.converters.excludes", "java.sql.*");
+        System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");
+        // Otherwise gRPC's copy of Netty would start Logback.
+        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
+    }
+
     /// Java cannot tell which streams are terminals, so the launcher says so: `-Ddunlin.tty=012` names the descriptors, and
     /// `-Ddunlin.columns=80` is the width of stdout.
-    private static Terminal systemTerminal() {
+    static Terminal systemTerminal() {
         String tty = System.getProperty("dunlin.tty", "");
         boolean out = tty.contains("1");
         boolean err = tty.contains("2");

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Where this run of clusterctl takes place.
 ///
 /// @param workingDirectory where the user is
-/// @param home the project's root, where the launchers are
+/// @param home the root of the checkout or package, where the launchers are
 /// @param variables environment variables
 public record Environment(Path workingDirectory, Path home, Map<String, String> variables) {
     /// Below the root of the user's project.

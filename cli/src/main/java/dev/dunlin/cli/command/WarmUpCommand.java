@@ -1,61 +1,112 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
-import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.Environment;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.Pass;
 import dev.dunlin.cli.Terminal;
-import dev.dunlin.cli.output.Document;
-import dev.dunlin.cli.output.OutputFormat;
+import dev.dunlin.cli.local.ClusterDirectory;
+import dev.dunlin.cli.local.ClusterState;
+import dev.dunlin.cli.local.ManagedProcess;
+import dev.dunlin.controlplane.v1.ClusterServiceGrpc;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.GetStatusRequest;
 import dev.dunlin.controlplane.v1.Node;
-import dev.dunlin.controlplane.v1.Plan;
-import io.grpc.StatusRuntimeException;
+import io.grpc.Server;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
 import java.io.BufferedReader;
-import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
-import java.io.StringReader;
+import java.io.Reader;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/// Does once what commands usually do, without changing anything. The launcher records the classes that this loads,
+/// Runs the usual commands against a stand-in for a control plane. The launcher records the classes that this loads,
 /// so that later runs start faster.
 @Command(name = "warm-up", hidden = true, description = "Load what other commands need.")
 final class WarmUpCommand implements Callable<Integer> {
-    /// The discard port, where nothing listens.
-    private static final String NOWHERE = "127.0.0.1:9";
+    private static final List<String> COMMANDS =
+            List.of(
+                    "--help",
+                    "reshard --help",
+                    "version",
+                    "completion bash",
+                    "status",
+                    "status -o json");
 
     @Override
-    public Integer call() {
-        var sink = new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8);
+    public Integer call() throws IOException {
+        Server server =
+                NettyServerBuilder.forAddress(
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                        .addService(new OneNode())
+                        .build()
+                        .start();
+        Path directory = Files.createTempDirectory("clusterctl-warm-up");
+        try {
+            int port = server.getPort();
+            var process =
+                    new ManagedProcess(
+                            "controlplane", ManagedProcess.Kind.CONTROL_PLANE, port, 1, 0, 0, 0);
+            new ClusterDirectory(directory)
+                    .save(
+                            new ClusterState(
+                                    ClusterState.VERSION,
+                                    0,
+                                    0,
+                                    0,
+                                    port,
+                                    0,
+                                    false,
+                                    true,
+                                    directory,
+                                    List.of(process)));
+            return runAll(directory);
+        } finally {
+            server.shutdownNow();
+            Files.deleteIfExists(directory.resolve(ClusterDirectory.STATE_FILE));
+            Files.delete(directory);
+        }
+    }
+
+    private static int runAll(Path directory) {
+        var sink = new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
         var terminal =
                 new Terminal(
-                        new BufferedReader(new StringReader("")),
+                        new BufferedReader(Reader.nullReader()),
                         sink,
-                        sink,
+                        System.err,
                         false,
                         false,
                         false,
                         false,
                         0);
-        var session = new Session(terminal, new Environment(Path.of(""), Path.of(""), Map.of()));
-        for (String command : new String[] {"--help", "status --help", "reshard --help"}) {
-            int _ = Commands.commandLine(session).execute(command.split(" ", -1));
-        }
-        var status = ClusterStatus.newBuilder().addNodes(Node.newBuilder().setHost("h")).build();
-        session.print(OutputFormat.TABLE, StatusView.render(terminal, status), Document.of(status));
-        session.print(
-                OutputFormat.JSON, PlanView.render(Plan.getDefaultInstance()), Document.of(status));
-        try (var connection = Connection.toServer(NOWHERE, Pass.NONE)) {
-            ClusterStatus _ = connection.cluster().getStatus(GetStatusRequest.getDefaultInstance());
-        } catch (StatusRuntimeException _) {
-            // As expected: this only has to load the classes that a call needs.
+        var session =
+                new Session(
+                        terminal, new Environment(directory, directory, Map.of("DUNLIN_DIR", ".")));
+        for (String command : COMMANDS) {
+            int status = Commands.commandLine(session).execute(command.split(" ", -1));
+            if (status != ExitCode.OK.status()) {
+                return status;
+            }
         }
         return ExitCode.OK.status();
+    }
+
+    private static final class OneNode extends ClusterServiceGrpc.ClusterServiceImplBase {
+        @Override
+        public void getStatus(GetStatusRequest request, StreamObserver<ClusterStatus> reply) {
+            reply.onNext(
+                    ClusterStatus.newBuilder().addNodes(Node.newBuilder().setHost("h")).build());
+            reply.onCompleted();
+        }
     }
 }

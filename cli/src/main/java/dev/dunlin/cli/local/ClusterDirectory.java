@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// controlplane/      journal and log of the control plane
 /// ```
 public final class ClusterDirectory {
-    private static final String STATE_FILE = "cluster.json";
+    public static final String STATE_FILE = "cluster.json";
 
     private final Path path;
     private final ObjectMapper mapper =
@@ -69,7 +69,7 @@ public final class ClusterDirectory {
     }
 
     /// Writes the state; a crash leaves the old one or the new one.
-    void save(ClusterState state) {
+    public void save(ClusterState state) {
         try {
             Files.createDirectories(path);
             Path fresh = path.resolve(STATE_FILE + ".new");
