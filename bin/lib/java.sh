@@ -1,158 +1,121 @@
 # SPDX-License-Identifier: Apache-2.0
-# Shared by the launchers and bin/dev: find a JDK 25, build what is missing or old, start fast. Sourced by POSIX sh; expects $root.
+# Shared by the launchers, in a checkout and in a package: find a Java and the jars, and start fast. Sourced by POSIX sh; expects $root.
 #
-# DUNLIN_JAVA_HOME    the JDK 25 to use
-# DUNLIN_NO_BUILD=1   never build, run what is there
+# DUNLIN_JAVA_HOME     the Java to use: 25 or later, a JDK or a JRE
+# DUNLIN_NO_BUILD=1    never build, run what is there
+# DUNLIN_NO_CACHE=1    neither record nor use a class cache
 
 # Every JVM here needs these: Netty and the off-heap store.
 java_flags="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
+user_cache=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/dunlin
 
-# Prints the home of a JDK 25: DUNLIN_JAVA_HOME, JAVA_HOME, the system's JDKs, or the java on PATH.
-find_jdk() {
-  for home in "${DUNLIN_JAVA_HOME:-}" "${JAVA_HOME:-}" /usr/lib/jvm/* /opt/java/* /opt/jdk* \
-    "${HOME:-/nonexistent}"/.sdkman/candidates/java/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
-    if [ -n "$home" ] && is_jdk_25 "$home"; then
+is_package() {
+  [ -f "$root/lib/SHA256SUMS" ]
+}
+
+is_package || . "$root/bin/lib/build.sh"
+
+# first_java TEST: prints the home of the first Java that passes the test.
+first_java() {
+  for home in "${DUNLIN_JAVA_HOME:-}" "$root/java" "${JAVA_HOME:-}" /usr/lib/jvm/* /opt/java/* /opt/jdk* \
+    "${HOME:-/nonexistent}"/.sdkman/candidates/java/* /Library/Java/JavaVirtualMachines/*/Contents/Home "$user_cache/tools/jdk"; do
+    if [ -n "$home" ] && "$1" "$home"; then
       printf '%s\n' "$home"
       return 0
     fi
   done
-  if command -v java >/dev/null 2>&1; then
-    home=$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")
-    if is_jdk_25 "$home"; then
-      printf '%s\n' "$home"
-      return 0
+  home=$(command -v java) && home=$(readlink -f "$home") && "$1" "${home%/bin/java}" && printf '%s\n' "${home%/bin/java}"
+}
+
+# Whether a folder holds a Java that runs Dunlin; sets $feature to its version. `java -version` would cost half as much as a start.
+can_run() {
+  [ -x "$1/bin/java" ] && [ -r "$1/release" ] || return 1
+  feature=
+  while IFS='"' read -r key value _; do
+    if [ "$key" = JAVA_VERSION= ]; then
+      feature=${value%%[!0-9]*}
+      break
     fi
+  done <"$1/release"
+  [ "${feature:-0}" -ge 25 ]
+}
+
+# prepare MODULE...: builds the modules if need be, then sets $java_home, and $class_path to the jars of the first one.
+prepare() {
+  if is_package; then
+    own_cache=$root/cache
+    set -- "$root/lib/$1"/*.jar
+  else
+    build_if_stale "$@"
+    own_cache=$root/$1/target
+    set -- "$root/$1/target"/dunlin-*.jar "$root/$1/target/lib"/*.jar
   fi
-  echo "Dunlin needs a JDK 25 and found none. Install one (for example Debian's or Adoptium's temurin-25-jdk)" >&2
-  echo "or point DUNLIN_JAVA_HOME at it, then try again." >&2
-  return 1
-}
-
-# A release file is read and not `java -version` run, because that costs as much as half a start.
-is_jdk_25() {
-  [ -x "$1/bin/javac" ] && [ -r "$1/release" ] && grep -q '^JAVA_VERSION="25[."]' "$1/release"
-}
-
-# The modules whose sources are in a module's jar and target/lib.
-sources_of() {
-  case $1 in
-    node) echo "clusterbus node" ;;
-    cli) echo "clusterbus controlplane cli" ;;
-    *) echo "clusterbus node $1" ;;
-  esac
-}
-
-# Whether a module was packaged after the last change of its sources. `.built` says when a build of ours began; a package made
-# by Maven alone has no such mark, and then the age of its jar counts.
-is_fresh() {
-  mark="$root/$1/target/.built"
-  if [ ! -f "$mark" ]; then
-    mark=
-    for jar in "$root/$1/target"/dunlin-*.jar; do
-      [ -f "$jar" ] && mark=$jar
-    done
+  if [ ! -f "$1" ]; then
+    echo "dunlin: there is nothing to run in ${1%/*}; run it once without DUNLIN_NO_BUILD" >&2
+    exit 1
   fi
-  [ -n "$mark" ] && [ -d "$root/$1/target/lib" ] || return 1
-  paths=pom.xml
-  for source in $(sources_of "$1"); do
-    paths="$paths $source/pom.xml $source/src/main"
+  # Spelled out, because a class cache holds for one exact path.
+  class_path=
+  for jar in "$@"; do
+    class_path=${class_path:+$class_path:}$jar
   done
-  # shellcheck disable=SC2086
-  [ -z "$(cd "$root" && find $paths -newer "$mark" -print 2>/dev/null | head -n 1)" ]
-}
-
-all_fresh() {
-  for each in "$@"; do
-    is_fresh "$each" || return 1
-  done
-}
-
-# build_if_stale MODULE...: packages them, without tests, when one of them is missing or older than its sources.
-# Only one build runs at a time; others wait for it and then find nothing to do. Expects $jdk.
-build_if_stale() {
-  if [ "${DUNLIN_NO_BUILD:-}" = 1 ] || all_fresh "$@"; then
-    return 0
+  if ! java_home=$(first_java can_run); then
+    echo "dunlin: Java 25 or later is needed, and none was found; install one, or point DUNLIN_JAVA_HOME at it" >&2
+    exit 1
   fi
-  mkdir -p "$root/.dunlin"
-  (
-    if command -v flock >/dev/null 2>&1; then
-      flock 9
-    fi
-    all_fresh "$@" && exit 0
-    if ! command -v mvn >/dev/null 2>&1; then
-      echo "dunlin: Maven is needed to build $root; install it (Debian: apt install maven)" >&2
-      exit 1
-    fi
-    echo "dunlin: building $* (once, and after a change of the sources) ..." >&2
-    log="$root/.dunlin/build.log"
-    began="$root/.dunlin/build.began"
-    touch "$began"
-    modules=$(echo "$*" | tr ' ' ',')
-    for each in "$@"; do
-      # Libraries are copied there and never taken away; one that is no longer wanted would stay on the class path.
-      rm -rf "${root:?}/$each/target/lib"
-    done
-    # The first build takes minutes. The lock is closed for the one that tells so, or it would outlive the build.
-    (
-      waited=0
-      while sleep 20 >/dev/null 2>&1; do
-        waited=$((waited + 20))
-        echo "dunlin: still building ($waited s; $log) ..." >&2
-      done
-    ) 9>&- &
-    teller=$!
-    trap 'kill "$teller" 2>/dev/null || :' EXIT
-    trap 'exit 130' INT TERM
-    if ! (cd "$root" && JAVA_HOME="$jdk" mvn -q -B -Dmaven.test.skip=true -Dspotless.check.skip=true -Dstyle.color=never \
-      -pl "$modules" -am package >"$log" 2>&1); then
-      tail -n 30 "$log" >&2
-      echo "dunlin: the build failed; the whole log is in $log" >&2
-      exit 1
-    fi
-    for each in "$@"; do
-      # What changed while the build ran is newer than this.
-      touch -r "$began" "$root/$each/target/.built"
-    done
-  ) 9>"$root/.dunlin/build.lock"
+  if [ "${DUNLIN_JAVA_HOME:-$java_home}" != "$java_home" ]; then
+    echo "dunlin: DUNLIN_JAVA_HOME ($DUNLIN_JAVA_HOME) is not a Java 25 or later; using $java_home" >&2
+  fi
 }
 
-# Prints the class path of a module: its jar, then its libraries. Spelled out, because a class cache holds for one exact path.
-class_path_of() {
-  path=
-  for jar in "$root/$1/target"/dunlin-*.jar "$root/$1/target/lib"/*.jar; do
-    [ -f "$jar" ] && path="$path:$jar"
-  done
-  printf '%s\n' "${path#:}"
-}
-
-# class_cache CACHE CLASS_PATH FLAGS ARGS...: prints CACHE when there is one for these jars: the classes of a start, loaded and
-# linked ahead. It is recorded by running `java FLAGS -cp CLASS_PATH ARGS...` once after each build. Without one the program runs
-# all the same, only its start takes longer. Expects $jdk.
+# class_cache PROGRAM ARGS...: prints the name of a file with the classes that a start needs, loaded ahead. It is recorded once, by running
+# `java ARGS...`, and kept beside the jars or else in the user's cache. Without one, a start only takes longer. Call `prepare` first.
 class_cache() {
-  cache=$1
-  path=$2
-  flags=$3
-  shift 3
-  folder=$(dirname "$cache")
-  if [ -f "$cache" ] && [ -n "$(find "$folder"/dunlin-*.jar "$folder/lib" -newer "$cache" -print 2>/dev/null | head -n 1)" ]; then
-    rm -f "$cache" 2>/dev/null || :
+  [ "${DUNLIN_NO_CACHE:-}" != 1 ] || return 0
+  program=$1
+  shift
+  # A cache fits one Java, one set of jars and the options that it was recorded with.
+  sums=
+  ! is_package || sums=$root/lib/SHA256SUMS
+  sum=$(cksum "$java_home/release" "$root/$program" "$root/bin/lib/node.options" ${sums:+"$sums"} | cksum)
+  cache=$own_cache/$program-${sum%% *}.aot
+  if ! is_current && [ ! -w "$own_cache" ]; then
+    # A cache is code, so root must not take it from the home of whoever called sudo.
+    folder=$user_cache
+    while [ ! -d "$folder" ]; do
+      folder=$(dirname "$folder")
+    done
+    [ -O "$folder" ] && [ -w "$folder" ] || return 0
+    cache=$user_cache/${cache##*/}
   fi
-  if [ ! -f "$cache" ] && [ -w "$folder" ]; then
-    (
-      if command -v flock >/dev/null 2>&1; then
-        flock 9
-      fi
-      [ -f "$cache" ] && exit 0
-      # shellcheck disable=SC2086
-      if "$jdk/bin/java" -XX:AOTCacheOutput="$cache.new" $flags -Xlog:aot=off -Xlog:cds=off -cp "$path" "$@" >"$cache.log" 2>&1; then
-        mv "$cache.new" "$cache"
-      else
-        echo "dunlin: no class cache, so starts take longer; the reason is in $cache.log" >&2
-      fi
-      rm -f "$cache.new" "$cache.new.config"
-    ) 9>"$cache.lock"
-  fi
-  if [ -f "$cache" ]; then
-    printf '%s\n' "$cache"
-  fi
+  is_current || record_cache "$@" || :
+  [ ! -s "$cache" ] || printf '%s\n' "$cache"
 }
+
+is_current() {
+  [ -r "$cache" ] || return 1
+  for jar in "$own_cache"/dunlin-*.jar "$own_cache/lib" "$own_cache/lib"/*.jar; do
+    [ ! "$jar" -nt "$cache" ] || return 1
+  done
+}
+
+record_cache() (
+  stem=${cache%-*}
+  mkdir -p "${cache%/*}"
+  exec 9>"$stem.lock"
+  if command -v flock >/dev/null 2>&1; then
+    flock 9
+  fi
+  ! is_current || return 0
+  [ ! -t 2 ] || echo "$program: preparing for fast starts (once) ..." >&2
+  rm -f "$cache"
+  # Each takes about 40 MB. Two others stay, for those who switch between versions.
+  # shellcheck disable=SC2012
+  ls -t "$stem"-*.aot 2>/dev/null | tail -n +3 | while IFS= read -r old; do rm -f "$old"; done
+  if ! "$java_home/bin/java" -XX:AOTCacheOutput="$stem.new" -Xlog:aot=off -Xlog:cds=off -cp "$class_path" "$@" </dev/null >"$stem.log" 2>&1 ||
+    ! mv "$stem.new" "$cache"; then
+    echo "$program: no class cache, so starts take longer. The reason is in $stem.log; to try again, remove $cache" >&2
+    touch "$cache"
+  fi
+  rm -f "$stem.new" "$stem.new.config"
+)

@@ -7,9 +7,8 @@ run_module() {
   module=$1
   main=$2
   shift 2
-  jdk=$(find_jdk)
-  build_if_stale "$module" node
+  prepare "$module" node
   # shellcheck disable=SC2086
-  exec "$jdk/bin/java" -XX:+UseSerialGC -Xmx1g $java_flags -Ddunlin.home="$root" -Ddunlin.node="$root/dunlin-node" \
-    -cp "$(class_path_of "$module")" "$main" "$@"
+  exec "$java_home/bin/java" -XX:+UseSerialGC -Xmx1g $java_flags -Ddunlin.home="$root" -Ddunlin.node="$root/dunlin-node" \
+    -cp "$class_path" "$main" "$@"
 }

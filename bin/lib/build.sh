@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: Apache-2.0
+# What only a checkout needs: build what is missing or old. Sourced by java.sh.
+. "$root/bin/lib/tools.sh"
+
+# The modules whose sources are in a module's jar and target/lib.
+sources_of() {
+  case $1 in
+    node) echo "clusterbus node" ;;
+    cli) echo "clusterbus node controlplane backup cli" ;;
+    *) echo "clusterbus node $1" ;;
+  esac
+}
+
+# Whether a module was packaged after the last change of its sources. `.built` says when a build of ours began; a package made
+# by Maven alone has no such mark, and then the age of its jar counts.
+is_fresh() {
+  mark="$root/$1/target/.built"
+  if [ ! -f "$mark" ]; then
+    mark=
+    for jar in "$root/$1/target"/dunlin-*.jar; do
+      [ -f "$jar" ] && mark=$jar
+    done
+  fi
+  [ -n "$mark" ] && [ -d "$root/$1/target/lib" ] || return 1
+  paths=pom.xml
+  for source in $(sources_of "$1"); do
+    paths="$paths $source/pom.xml $source/src/main"
+  done
+  # shellcheck disable=SC2086
+  [ -z "$(cd "$root" && find $paths -newer "$mark" -print 2>/dev/null | head -n 1)" ]
+}
+
+all_fresh() {
+  for each in "$@"; do
+    is_fresh "$each" || return 1
+  done
+}
+
+# build_if_stale MODULE...: packages them, without tests, when one of them is missing or older than its sources.
+# Only one build runs at a time; others wait for it and then find nothing to do.
+build_if_stale() {
+  if [ "${DUNLIN_NO_BUILD:-}" = 1 ] || all_fresh "$@"; then
+    return 0
+  fi
+  mkdir -p "$root/.dunlin"
+  (
+    if command -v flock >/dev/null 2>&1; then
+      flock 9
+    fi
+    all_fresh "$@" && exit 0
+    jdk=$(find_jdk) || exit 1
+    echo "dunlin: building $* (once, and after a change of the sources) ..." >&2
+    log="$root/.dunlin/build.log"
+    began="$root/.dunlin/build.began"
+    touch "$began"
+    modules=$(echo "$*" | tr ' ' ',')
+    for each in "$@"; do
+      # Libraries are copied there and never taken away; one that is no longer wanted would stay on the class path.
+      rm -rf "${root:?}/$each/target/lib"
+    done
+    # The first build takes minutes. The lock is closed for the one that tells so, or it would outlive the build.
+    (
+      waited=0
+      while sleep 20 >/dev/null 2>&1; do
+        waited=$((waited + 20))
+        echo "dunlin: still building ($waited s; $log) ..." >&2
+      done
+    ) 9>&- &
+    teller=$!
+    trap 'kill "$teller" 2>/dev/null || :' EXIT
+    trap 'exit 130' INT TERM
+    if ! (cd "$root" && JAVA_HOME="$jdk" mvn -q -B -Dmaven.test.skip=true -Dspotless.check.skip=true -Dstyle.color=never \
+      -pl "$modules" -am package >"$log" 2>&1); then
+      tail -n 30 "$log" >&2
+      echo "dunlin: the build failed; the whole log is in $log" >&2
+      exit 1
+    fi
+    for each in "$@"; do
+      # What changed while the build ran is newer than this.
+      touch -r "$began" "$root/$each/target/.built"
+    done
+  ) 9>"$root/.dunlin/build.lock"
+}
