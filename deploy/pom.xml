@@ -9,7 +9,7 @@
   </parent>
   <artifactId>dunlin-deploy</artifactId>
   <name>Dunlin deploy</name>
-  <description>Image, Helm chart and Terraform module, and the tests that hold them to their word.</description>
+  <description>Packages, image, Helm chart and Terraform module, and the tests that hold them to their word.</description>
 
   <properties>
     <!-- Tests that need a Docker daemon run when an image is named: see LocalTopologyTest. -->
@@ -88,6 +88,7 @@
             <configuration>
               <excludes>
                 <exclude>**/ImageTest.java</exclude>
+                <exclude>**/PackagesTest.java</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -101,6 +102,7 @@
             <configuration>
               <includes>
                 <include>**/ImageTest.java</include>
+                <include>**/PackagesTest.java</include>
               </includes>
             </configuration>
           </execution>
@@ -189,6 +191,32 @@
       <properties>
         <deploy.test.excludedGroups/>
       </properties>
+    </profile>
+    <!-- Lists the image's jars in target/bom.json, for packages/ImageSbom.java. -->
+    <profile>
+      <id>sbom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.1</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <includeBomSerialNumber>false</includeBomSerialNumber>
+                  <skipNotDeployed>false</skipNotDeployed>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

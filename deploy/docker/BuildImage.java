@@ -119,14 +119,20 @@ void writeArchive(Path dockerfile, Path context, Path work, String tag, Path arc
     Path product = Files.createDirectories(work.resolve("product"));
     layOutImage(context, product);
     Path baseLayer = work.resolve("base.tar");
-    run(base, "tar", "--sort=name", "--owner=0", "--group=0", "--numeric-owner", "-cf", baseLayer.toString(), ".");
+    tar(base, 0, "-cf", baseLayer, ".");
     Path productLayer = work.resolve("product.tar");
-    run(product, "tar", "--sort=name", "--owner=0", "--group=0", "--numeric-owner", "-cf", productLayer.toString(), "opt");
-    run(product, "tar", "--owner=10001", "--group=10001", "--numeric-owner", "-rf", productLayer.toString(), "data");
+    tar(product, 0, "-cf", productLayer, "opt");
+    tar(product, 10001, "-rf", productLayer, "data");
     Path layout = work.resolve("layout");
     new ImageArchive(layout).write(tag, dockerfile, List.of(baseLayer, productLayer));
-    run(layout, "tar", "--sort=name", "--owner=0", "--group=0", "-cf", archive.toString(), ".");
+    tar(layout, 0, "-cf", archive, ".");
     delete(work);
+}
+
+/// Runs tar so that the same files give the same bytes, and every user can read them.
+void tar(Path directory, int owner, String action, Path archive, String member) throws IOException, InterruptedException {
+    run(directory, "tar", "--format=gnu", "--sort=name", "--mtime=@" + System.getenv().getOrDefault("SOURCE_DATE_EPOCH", "0"),
+            "--mode=a+rX", "--owner=" + owner, "--group=" + owner, "--numeric-owner", action, archive.toString(), member);
 }
 
 /// Lays out the files that the Dockerfile copies.
