@@ -40,15 +40,17 @@ can_run() {
   [ "${feature:-0}" -ge 25 ]
 }
 
-# prepare MODULE...: builds the modules if need be, then sets $java_home, and $class_path to the jars of the first one.
+# prepare MODULE...: builds the modules if need be, then sets $java_home, and for the first of them $class_path and the folder $libraries.
 prepare() {
   if is_package; then
     own_cache=$root/cache
-    set -- "$root/lib/$1"/*.jar
+    libraries=$root/lib/$1
+    set -- "$libraries"/*.jar
   else
     build_if_stale "$@"
     own_cache=$root/$1/target
-    set -- "$root/$1/target"/dunlin-*.jar "$root/$1/target/lib"/*.jar
+    libraries=$root/$1/target/lib
+    set -- "$root/$1/target"/dunlin-*.jar "$libraries"/*.jar
   fi
   if [ ! -f "$1" ]; then
     echo "dunlin: there is nothing to run in ${1%/*}; run it once without DUNLIN_NO_BUILD" >&2

@@ -30,7 +30,10 @@ public final class ClusterCtl {
 
     /// Runs one command. {@return its exit status}
     public static int run(Terminal terminal, Environment environment, String... args) {
-        return Commands.commandLine(new Session(terminal, environment)).execute(args);
+        if (args.length == 1 && args[0].equals("--version")) {
+            return run(terminal, environment, "version");
+        }
+        return Commands.commandLine(new Session(terminal, environment), args).execute(args);
     }
 
     /// Turns off what libraries would set up at each start, although no command needs it.

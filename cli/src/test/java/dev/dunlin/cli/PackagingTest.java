@@ -32,6 +32,11 @@ class PackagingTest {
     }
 
     @Test
+    void givenTheOptionVersion_whenRun_thenItIsTheCommand() {
+        assertThat(new Cli(temp).run("--version")).isEqualTo(new Cli(temp).run("version"));
+    }
+
+    @Test
     void givenNoCluster_whenWarmedUp_thenAllItsCommandsSucceed() {
         assertThat(new Cli(temp).run("warm-up")).isEqualTo(new Cli.Result(0, "", ""));
     }

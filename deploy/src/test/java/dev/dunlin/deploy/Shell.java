@@ -22,6 +22,7 @@ record Shell(Path folder) {
                         .redirectOutput(output.toFile());
         var variables = builder.environment();
         variables.keySet().removeIf(name -> !name.equals("PATH"));
+        variables.put("DUNLIN_WARM_UP_MS", "0");
         variables.put("HOME", folder.toString());
         variables.put("CHECKOUT", Path.of("..").toRealPath().toString());
         variables.put("JAVA_HOME", System.getProperty("java.home"));
