@@ -72,6 +72,18 @@
 
   <build>
     <plugins>
+      <!-- `clusterctl version` reads the manifest. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifest>
+              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+            </manifest>
+          </archive>
+        </configuration>
+      </plugin>
       <!-- The launcher runs from target/lib. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -47,7 +47,25 @@ public final class Backup {
                     store.address("") + " is a backup itself",
                     "name the folder above it");
         }
-        try (Cut cut = Cut.take(servers, false, progress)) {
+        // A connection that fails from the start is not worth a second attempt.
+        servers.patiently(progress, servers::shards);
+        try {
+            return attempt(servers, Cut.Wish.DATA, store, progress);
+        } catch (Trouble e) {
+            if (e.kind() != Trouble.Kind.LOST) {
+                throw e;
+            }
+            progress.note(
+                    "warning: "
+                            + e.getMessage()
+                            + "; trying once more, by way of the nodes' disks");
+            return attempt(servers, Cut.Wish.SAVED_DATA, store, progress);
+        }
+    }
+
+    private static Made attempt(Servers servers, Cut.Wish wish, Store store, Progress progress)
+            throws IOException {
+        try (Cut cut = Cut.take(servers, wish, progress)) {
             var backup = new Backup(store, Catalog.folderAt(Instant.now()));
             try {
                 return backup.write(cut, progress);
@@ -73,7 +91,7 @@ public final class Backup {
         }
         put(
                 StoredBackup.MANIFEST,
-                new Manifest(Manifest.FORMAT, List.copyOf(files.values())).toBytes());
+                new Manifest(Manifest.FORMAT, cut.keys(), List.copyOf(files.values())).toBytes());
         List<Long> keys =
                 Parallel.map(
                         List.copyOf(files.entrySet()),

@@ -63,17 +63,23 @@ public final class Catalog {
                     "there is no backup in " + store.address(""),
                     "check the place; for the files of a server, use clusterctl import");
         }
-        Optional<StoredBackup> complete =
-                all.reversed().stream().filter(StoredBackup::isComplete).findFirst();
-        if (!all.getLast().isComplete() && complete.isPresent()) {
-            throw new Trouble(
-                    Trouble.Kind.DAMAGED,
-                    "the newest backup, "
-                            + all.getLast().address()
-                            + ", is incomplete: it was cut short or is still being written",
-                    "name the newest complete one: " + complete.get().address());
+        StoredBackup newest = all.getLast();
+        if (newest.hasData()) {
+            return newest;
         }
-        return all.getLast();
+        for (StoredBackup older : all.reversed()) {
+            if (older.hasData()) {
+                throw new Trouble(
+                        Trouble.Kind.DAMAGED,
+                        "the newest backup, "
+                                + newest.address()
+                                + (newest.isComplete()
+                                        ? ", is empty or damaged"
+                                        : ", is incomplete: it was cut short or is still being written"),
+                        "name the newest one with data: " + older.address());
+            }
+        }
+        return newest;
     }
 
     /// Deletes the backups before `latest` that `retention` does not keep. {@return their names}
@@ -92,8 +98,9 @@ public final class Catalog {
             if (!retention.keeps(backup.isComplete(), newer, age)) {
                 backup.delete();
                 deleted.add(backup.name());
+            } else if (backup.hasData()) {
+                newer++;
             }
-            newer += backup.isComplete() ? 1 : 0;
         }
         return deleted;
     }

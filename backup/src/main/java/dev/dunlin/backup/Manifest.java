@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.util.List;
 
 /// The content of `manifest.json`. Fields may be added; any other change needs a new `format`.
-record Manifest(int format, List<ShardFile> shards) {
+///
+/// @param keys how many the cluster had just before the snapshots
+record Manifest(int format, long keys, List<ShardFile> shards) {
     static final int FORMAT = 1;
     private static final ObjectMapper JSON =
             new ObjectMapper()

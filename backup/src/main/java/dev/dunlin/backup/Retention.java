@@ -11,7 +11,7 @@ public record Retention(int count, Duration age) {
     /// An incomplete backup that is younger may still be running.
     private static final Duration RUNNING_MAX = Duration.ofDays(1);
 
-    /// @param newer how many complete backups are newer
+    /// @param newer how many backups with data are newer
     boolean keeps(boolean complete, int newer, Duration itsAge) {
         return complete
                 ? newer < Math.max(1, count) || itsAge.compareTo(age) < 0

@@ -72,6 +72,20 @@ public final class StoredBackup {
         return files.containsKey(SUMS);
     }
 
+    /// {@return whether it is complete, and not that of an empty cluster, as a schedule makes them after a disaster}
+    boolean hasData() throws IOException {
+        if (!isComplete() || !files.containsKey(MANIFEST)) {
+            return false;
+        }
+        byte[] manifest = text(MANIFEST);
+        try {
+            return Manifest.parse(manifest).keys() > 0;
+        } catch (IOException _) {
+            // Whoever restores it is told what is wrong.
+            return false;
+        }
+    }
+
     public long shards() {
         return files.keySet().stream().filter(SHARD_FILE).count();
     }

@@ -54,7 +54,7 @@ public final class LiveImport {
         requireApart(load.target());
         try (var open = new Resources()) {
             List<ServerInput> inputs;
-            try (Cut cut = Cut.take(source, false, progress)) {
+            try (Cut cut = Cut.take(source, Cut.Wish.DATA, progress)) {
                 inputs = download(cut, open, _ -> {});
             }
             return load.run(inputs);
@@ -66,8 +66,9 @@ public final class LiveImport {
         Target target = load.target();
         requireApart(target);
         Pass pass;
+        boolean atRest;
         try (var open = new Resources();
-                Cut cut = Cut.take(source, true, progress);
+                Cut cut = Cut.take(source, Cut.Wish.DATA_AND_WRITES, progress);
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             try {
                 List<ServerInput> inputs =
@@ -87,13 +88,22 @@ public final class LiveImport {
                     pause(LOOK_PERIOD);
                 }
                 keepUp(inputs, pass.tally(), end);
+                atRest = finish(inputs, pass.tally());
             } finally {
                 threads.shutdownNow();
             }
         }
         load.confirm(pass);
-        progress.note("the target has every write up to now: clients can switch now");
+        if (atRest) {
+            progress.note("the target has every write up to now: clients can switch now");
+        }
         load.releaseTimes(pass);
+        if (!atRest) {
+            throw new Trouble(
+                    Trouble.Kind.PRECONDITION,
+                    "the import has ended while clients still write to the source",
+                    "if their later writes matter, import again with --flush, and stop them before the switch");
+        }
         return pass.tally();
     }
 
@@ -156,14 +166,15 @@ public final class LiveImport {
                             + delay.toMillis()
                             + " ms behind");
         }
+    }
+
+    /// Copies the rest. {@return whether clients have stopped writing} A signal may come from anywhere, so it does not prove that.
+    private boolean finish(List<ServerInput> inputs, Tally tally) throws IOException {
         catchUp(inputs);
-        commands = tally.commands().sum();
+        long writes = tally.ofClients().sum();
         pause(ROUND_PERIOD);
         catchUp(inputs);
-        if (tally.commands().sum() != commands) {
-            progress.note(
-                    "warning: the source is still changing, through clients or keys that expire; later writes are not copied");
-        }
+        return tally.ofClients().sum() == writes;
     }
 
     /// Waits until the target has all that the source has now. {@return how long that took}

@@ -6,11 +6,14 @@ import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.node.persistence.rdb.ValueCommands;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 
 /// Decides what becomes of each command of an append-only file or a replication stream.
 ///
 /// Thread: that of its input.
 final class LogReplay {
+    private static final Set<String> SENT_BY_EXPIRY = Set.of("DEL", "UNLINK", "HDEL");
+
     private final Pass pass;
     private final Input input;
     private final Output out;
@@ -35,6 +38,9 @@ final class LogReplay {
                 case "SELECT" -> select(Integer.parseUnsignedInt(CommandText.word(command, 1)));
                 default -> {
                     pass.tally().commands().increment();
+                    if (!SENT_BY_EXPIRY.contains(name)) {
+                        pass.tally().ofClients().increment();
+                    }
                     write(name, command);
                 }
             }

@@ -7,10 +7,16 @@ import java.util.concurrent.atomic.LongAdder;
 ///
 /// @param keys of snapshots, without those that were left out
 /// @param commands of append-only files and running servers
+/// @param ofClients those commands that no expiry can have caused
 /// @param expired keys that were left out because their time had passed
 /// @param skipped keys and commands that the options leave out
-public record Tally(LongAdder keys, LongAdder commands, LongAdder expired, LongAdder skipped) {
+public record Tally(
+        LongAdder keys,
+        LongAdder commands,
+        LongAdder ofClients,
+        LongAdder expired,
+        LongAdder skipped) {
     Tally() {
-        this(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder());
+        this(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder());
     }
 }

@@ -19,7 +19,7 @@ final class TimeRelease {
     private static final String SCRIPT =
             """
             #!lua flags=allow-oom
-            local key, shift, far = KEYS[1], %d, %d
+            local key, shift, far = KEYS[1], %s, %s
             local function real(time)
               return time >= shift and time < shift + far and string.format('%%.0f', time - shift)
             end

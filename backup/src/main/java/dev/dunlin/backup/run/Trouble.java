@@ -8,6 +8,8 @@ public final class Trouble extends IOException {
     /// What a script needs to tell apart.
     public enum Kind {
         FAILED,
+        /// The connection to a server has broken.
+        LOST,
         USAGE,
         NOT_FOUND,
         /// The servers are not in a state for this.

@@ -13,14 +13,21 @@ import java.util.List;
 /// A slot that moved between the beginnings of two snapshots could be missing from both. So all begin together, and count only if the
 /// owners before and after are the same. What moves later does not change a snapshot.
 public final class Cut implements Closeable {
+    /// What the servers are asked for.
+    public enum Wish {
+        /// The data, sent while the snapshot is made. A busy node gives up if the reader stalls.
+        DATA,
+        /// The data, which each server first saves on its own disk.
+        SAVED_DATA,
+        DATA_AND_WRITES
+    }
+
     private final Resources links = new Resources();
     private List<Snapshot> snapshots = List.of();
 
     private Cut() {}
 
-    /// @param withWrites whether the writes after each snapshot are wanted too
-    public static Cut take(Servers servers, boolean withWrites, Progress progress)
-            throws IOException {
+    public static Cut take(Servers servers, Wish wish, Progress progress) throws IOException {
         progress.begin("asking for snapshots", 0);
         return servers.patiently(
                 progress,
@@ -37,7 +44,7 @@ public final class Cut implements Closeable {
                                                         shard,
                                                         cut.links.add(
                                                                 servers.connect(shard.address())),
-                                                        withWrites));
+                                                        wish));
                         servers.requireUnchanged(shards);
                         return cut;
                     } catch (IOException e) {

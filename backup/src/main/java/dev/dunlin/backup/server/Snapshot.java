@@ -41,12 +41,16 @@ public final class Snapshot {
     private final long offset;
 
     /// Returns when the server has begun the snapshot.
-    Snapshot(Shard shard, Link link, boolean withWrites) throws IOException {
+    Snapshot(Shard shard, Link link, Cut.Wish wish) throws IOException {
         this.shard = shard;
         this.link = link;
         Info before = link.info();
         keys = before.keys();
-        link.call("REPLCONF", "capa", "eof", "capa", "psync2", "capa", "dunlin-field-times");
+        boolean withWrites = wish == Cut.Wish.DATA_AND_WRITES;
+        if (wish != Cut.Wish.SAVED_DATA) {
+            link.call("REPLCONF", "capa", "eof");
+        }
+        link.call("REPLCONF", "capa", "psync2", "capa", "dunlin-field-times");
         // Valkey sends the times of hash fields only to its own version. Servers that refuse these
         // two options work without them.
         link.attempt("REPLCONF", "version", "9.0.0");

@@ -112,7 +112,7 @@ final class Wire implements Closeable {
 
     private Trouble lost(IOException cause) {
         return new Trouble(
-                Trouble.Kind.FAILED,
+                Trouble.Kind.LOST,
                 "the connection to " + address + " has failed: " + cause.getMessage(),
                 "see that server's log, and check that both sides agree on TLS");
     }

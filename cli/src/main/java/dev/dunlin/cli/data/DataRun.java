@@ -168,7 +168,7 @@ public final class DataRun {
         }
         ExitCode code =
                 switch (trouble.kind()) {
-                    case FAILED -> ExitCode.FAILED;
+                    case FAILED, LOST -> ExitCode.FAILED;
                     case USAGE -> ExitCode.USAGE;
                     case NOT_FOUND -> ExitCode.NOT_FOUND;
                     case PRECONDITION, UNSETTLED -> ExitCode.PRECONDITION;

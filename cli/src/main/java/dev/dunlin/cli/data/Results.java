@@ -125,7 +125,7 @@ public final class Results {
                     "the target has a part of the data, which does not expire; --flush starts over, and clusterctl import --release-times makes do with it";
             case TIMES_HELD ->
                     "the target has all data, but some keys do not expire until you run clusterctl import --release-times";
-            case COMPLETE -> "the target has all data";
+            case COMPLETE -> "the target has all data up to the end of the import";
         };
     }
 }

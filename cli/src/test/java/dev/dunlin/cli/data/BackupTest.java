@@ -122,14 +122,17 @@ class BackupTest {
     }
 
     @Test
-    void givenAHalfWrittenNewestBackup_whenRestored_thenTheOlderOneMustBeNamed()
+    void givenAnEmptyOrHalfWrittenNewestBackup_whenRestored_thenTheOlderOneMustBeNamed()
             throws IOException {
+        three.run("SET k 1");
         Path older = backUp(three);
+        three.empty();
         Path newer = backUp(three);
+        assertThat(five.clusterctl(5, "restore", place)).contains(newer + ", is empty");
         Files.delete(newer.resolve("SHA256SUMS"));
 
         assertThat(five.clusterctl(5, "restore", place))
-                .contains(newer + ", is incomplete", "complete one: " + older);
+                .contains(newer + ", is incomplete", "with data: " + older);
         assertThat(five.clusterctl(0, "backup", place, "--list"))
                 .contains(newer.getFileName() + "  incomplete");
         five.clusterctl(0, "restore", older);
@@ -195,14 +198,7 @@ class BackupTest {
         }
         Map<String, String> before = five.contents();
         // The old owner begins its snapshot after the move, and the new one before it.
-        five.at(0, "CONFIG", "SET", "repl-diskless-sync-delay", 1000);
-        var backup =
-                CompletableFuture.runAsync(
-                        () -> five.clusterctl(0, "backup", place, "--wait", 120));
-        Await.until(
-                "the snapshot is asked for",
-                Flock.DEADLINE_MS,
-                () -> five.at(0, "INFO").contains("wait_bgsave"));
+        var backup = backUpUntilTheFirstShardWaits();
         five.at(
                 0,
                 "CLUSTER",
@@ -220,9 +216,41 @@ class BackupTest {
                                 .allMatch(nodes -> nodes.contains("1000-3000")));
         five.at(0, "CONFIG", "SET", "repl-diskless-sync-delay", 0);
         backup.join();
+        // Until then the old owner has copies, which the next test would count.
+        Await.until(
+                "the move is over",
+                Flock.DEADLINE_MS,
+                () ->
+                        five.each("DBSIZE").stream().mapToInt(Integer::parseInt).sum()
+                                == before.size());
 
         three.clusterctl(0, "restore", place);
         assertThat(three.contents()).isEqualTo(before);
+    }
+
+    @Test
+    void givenANodeThatDropsTheConnection_whenBackedUp_thenASecondAttemptSucceeds()
+            throws Exception {
+        five.fill();
+        var backup = backUpUntilTheFirstShardWaits();
+        five.at(0, "CLIENT", "KILL", "TYPE", "replica");
+        five.at(0, "CONFIG", "SET", "repl-diskless-sync-delay", 0);
+
+        assertThat(backup.join()).contains("trying once more");
+        three.clusterctl(0, "restore", place);
+        assertThat(three.contents()).isEqualTo(five.contents());
+    }
+
+    private CompletableFuture<String> backUpUntilTheFirstShardWaits() throws Exception {
+        five.at(0, "CONFIG", "SET", "repl-diskless-sync-delay", 1000);
+        var backup =
+                CompletableFuture.supplyAsync(
+                        () -> five.clusterctl(0, "backup", place, "--wait", 120));
+        Await.until(
+                "the snapshot is asked for",
+                Flock.DEADLINE_MS,
+                () -> five.at(0, "INFO").contains("wait_bgsave"));
+        return backup;
     }
 
     @Test

@@ -45,14 +45,10 @@ final class Flock implements Closeable {
         return flock.join();
     }
 
-    /// `-Dimport.server=FILE` takes another program than redis-server.
     static Flock ofRedis(Path temp, int size, String... options) throws Exception {
         var flock = new Flock(temp, size);
         for (int node = 0; node < size; node++) {
-            flock.start(
-                    List.of(System.getProperty("import.server", "/usr/bin/redis-server")),
-                    node,
-                    List.of(options));
+            flock.start(List.of("/usr/bin/redis-server"), node, List.of(options));
         }
         return flock.join();
     }
@@ -63,6 +59,7 @@ final class Flock implements Closeable {
         command.addAll(List.of("--dir", Files.createDirectory(directory(node)).toString()));
         command.addAll(List.of("--cluster-enabled", size > 1 ? "yes" : "no"));
         command.addAll(List.of("--enable-debug-command", "yes", "--repl-diskless-sync-delay", "0"));
+        command.addAll(List.of("--cluster-node-timeout", "" + DEADLINE_MS));
         command.addAll(options);
         Process process =
                 new ProcessBuilder(command)

@@ -218,7 +218,7 @@ class ImportTest {
         }
         process.destroy();
 
-        assertThat(ending(process, 0)).contains("clients can switch now").doesNotContain("warning");
+        assertThat(ending(process, 0)).contains("clients can switch now");
         assertThat(target.contents()).isEqualTo(cluster.contents());
         assertThat(target.each("FUNCTION", "LIST")).containsOnly("");
     }
