@@ -9,6 +9,7 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -20,6 +21,8 @@ public final class ClusterCtl {
     private ClusterCtl() {}
 
     static void main(String[] args) {
+        // Programs read what this one writes, and some languages have digits of their own.
+        Locale.setDefault(Locale.ROOT);
         if (System.getProperty("logback.configurationFile") == null) {
             System.setProperty("logback.configurationFile", "cli-logback.xml");
         }

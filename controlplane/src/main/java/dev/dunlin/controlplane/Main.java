@@ -5,6 +5,7 @@ import dev.dunlin.controlplane.kubernetes.KubernetesPlatform;
 import dev.dunlin.controlplane.reconcile.Platform;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -17,6 +18,8 @@ public final class Main {
     private Main() {}
 
     static void main(String[] args) throws InterruptedException {
+        // Programs read what this one writes, and some languages have digits of their own.
+        Locale.setDefault(Locale.ROOT);
         if (List.of(args).contains("--help") || List.of(args).contains("-h")) {
             System.out.print(Options.USAGE);
             return;

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.security.Security;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,8 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) throws InterruptedException {
+        // Programs read what this one writes, and some languages have digits of their own.
+        Locale.setDefault(Locale.ROOT);
         // Do not cache failed name lookups, so that a host name is found as soon as it exists.
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
         List<String> words = List.of(args);

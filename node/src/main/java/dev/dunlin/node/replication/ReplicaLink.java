@@ -408,7 +408,10 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     // ---- Full sync ----
 
     private void startTransfer(Optional<ReplicationId> id, long offset) {
-        LOG.info("full sync from the primary id={} offset={}", id, offset);
+        LOG.info(
+                "full sync from the primary id={} offset={}",
+                id.orElse(ReplicationId.NONE),
+                offset);
         // Without a replication id from the primary, use a random one: it matches no other node's.
         fullSyncId = id.orElseGet(() -> ReplicationId.random(state.random()));
         fullSyncOffset = Math.max(0, offset);

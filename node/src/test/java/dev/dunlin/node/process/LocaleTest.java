@@ -57,4 +57,15 @@ class LocaleTest {
             redis.destroyForcibly().waitFor();
         }
     }
+
+    @Test
+    void givenALanguageWithItsOwnDigits_whenANodeSaves_thenItCanLoadTheFile() throws Exception {
+        var arabic = Map.of("JDK_JAVA_OPTIONS", "-Duser.language=ar -Duser.country=EG");
+        try (var node = new Started(dir, arabic, "--enable-debug-command yes")) {
+            node.ask("SET", "k", "1");
+
+            assertThat(node.ask("DEBUG", "RELOAD")).isEqualTo("+OK");
+            assertThat(node.ask("DEBUG", "OBJECT", "k")).containsPattern("serializedlength:[0-9]");
+        }
+    }
 }

@@ -8,6 +8,7 @@ import dev.dunlin.node.offheap.MappedBuffer;
 import dev.dunlin.node.persistence.codec.Crc64;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import java.util.Locale;
 
 /// Writes an RDB file in slices. Its version is 10, which Redis loads since 7.0.
 ///
@@ -116,7 +117,8 @@ public final class RdbWriter implements AutoCloseable {
     /// Same as [#header()], but the file may be one of Valkey, with [RdbType#HASH_TIMED_VALKEY].
     public void header(boolean valkey) {
         out.writeCharSequence(
-                valkey ? RdbReader.MAGIC_VALKEY : String.format("REDIS%04d", VERSION), ISO_8859_1);
+                valkey ? RdbReader.MAGIC_VALKEY : String.format(Locale.ROOT, "REDIS%04d", VERSION),
+                ISO_8859_1);
     }
 
     /// Writes a fact about the file; names and values are one byte per char.
