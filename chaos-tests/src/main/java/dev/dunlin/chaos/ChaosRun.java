@@ -37,7 +37,14 @@ import picocli.CommandLine.Option;
         name = "chaos",
         mixinStandardHelpOptions = true,
         version = "dunlin chaos",
-        subcommands = {CrashRun.class, DiskRun.class, CrowdRun.class, KubernetesRun.class},
+        subcommands = {
+            CrashRun.class,
+            DiskRun.class,
+            CrowdRun.class,
+            MovesRun.class,
+            MoveFaultsRun.class,
+            KubernetesRun.class
+        },
         sortOptions = false,
         usageHelpAutoWidth = true,
         description = {
@@ -64,6 +71,8 @@ import picocli.CommandLine.Option;
             "  chaos crash --help                        one node that is killed again and again: what it keeps",
             "  chaos disk --help                         one node with a bad disk: full, read-only, hanging",
             "  chaos crowd --help                        one small node, and more clients than it can serve",
+            "  chaos moves --help                        how long slots take to move, beside other servers",
+            "  chaos move-faults --help                  moves of whole slots with a fault at each step",
             "  chaos kubernetes --help                   the Helm chart on a real Kubernetes"
         })
 public final class ChaosRun implements Callable<Integer> {
@@ -156,6 +165,7 @@ public final class ChaosRun implements Callable<Integer> {
     /// Runs the suite and returns its exit code.
     public static int execute(String... args) {
         return new CommandLine(new ChaosRun())
+                .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionExceptionHandler((failure, commandLine, _) -> {
                     commandLine.getErr().println("HARNESS: " + failure.getMessage());
                     return ExitCode.HARNESS;

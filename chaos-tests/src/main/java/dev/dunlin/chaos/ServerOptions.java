@@ -40,7 +40,7 @@ final class ServerOptions {
         return List.of(server("redis"), server(server.equals("redis") ? "dunlin" : server));
     }
 
-    private ServerUnderTest server(String text) {
+    ServerUnderTest server(String text) {
         return ServerUnderTest.parse(text)
                 .orElseThrow(() -> usage("there is no executable server '" + text + "'"));
     }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -97,6 +98,13 @@ public final class ChaosNode {
     /// {@return whether its process exists, frozen or not}
     public synchronized boolean isRunning() {
         return process != null && ProcStat.alive(serverPid);
+    }
+
+    /// {@return the processor time that it has used; none when it is gone}
+    public Duration processorTime() {
+        return ProcessHandle.of(pid())
+                .flatMap(handle -> handle.info().totalCpuDuration())
+                .orElse(Duration.ZERO);
     }
 
     /// {@return its resident memory; 0 when it is gone}
