@@ -553,9 +553,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         if (closed || mustPause()) {
             return;
         }
-        channel.config().setAutoRead(true);
+        // What a client sends after a command that takes many turns would pile up behind it.
+        boolean unfinished = client.unfinished() != null;
+        channel.config().setAutoRead(!unfinished);
         try {
             processRest();
+            if (unfinished && client.unfinished() == null) {
+                channel.config().setAutoRead(true);
+            }
         } catch (RuntimeException | Error e) {
             failed(e);
         }

@@ -8,6 +8,7 @@ import dev.dunlin.node.command.KeyspaceStats;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.eviction.ClientLimit;
+import dev.dunlin.node.offheap.MappedBuffer;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import io.netty.buffer.ByteBuf;
@@ -43,6 +44,9 @@ public final class ClientMemory {
 
     /// How long a client may read nothing while others wait for the memory that its replies take.
     private static final long STUCK_MS_MAX = 2_000;
+
+    /// A longer buffer gets its pages as the request arrives. Clearing all of them at once would hold up the loop.
+    private static final int POOLED_BYTES_MAX = 16 << 20;
 
     private final ReplyWriter.NoRoom noRoom = new ReplyWriter.NoRoom();
     private final ClientRegistry registry;
@@ -168,7 +172,10 @@ public final class ClientMemory {
         if (!makeRoom(client, bytes)) {
             return null;
         }
-        ByteBuf larger = PooledByteBufAllocator.DEFAULT.directBuffer((int) bytes);
+        ByteBuf larger =
+                bytes > POOLED_BYTES_MAX && bytes < Integer.MAX_VALUE / 2
+                        ? MappedBuffer.allocate((int) bytes)
+                        : PooledByteBufAllocator.DEFAULT.directBuffer((int) bytes);
         larger.writeBytes(full);
         full.release();
         return larger;

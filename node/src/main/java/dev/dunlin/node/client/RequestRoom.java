@@ -6,8 +6,8 @@ final class RequestRoom {
     /// A buffer that is at least so much of the whole request is the last but one.
     private static final int LAST_COPY_SHARE = 4;
 
-    /// Room for short arguments after a long one, such as options, which are not worth another copy.
-    private static final int OPTIONS_BYTES = 1024;
+    /// So much of a long request is added for what arrives with its end, such as options, which is not worth another copy.
+    private static final int SPARE_SHARE = 64;
 
     private RequestRoom() {}
 
@@ -24,6 +24,8 @@ final class RequestRoom {
         boolean nearlyThere = bytesNeeded <= (long) LAST_COPY_SHARE * bytesThere;
         return Math.min(
                 Integer.MAX_VALUE,
-                endsLater && nearlyThere ? bytesNeeded + OPTIONS_BYTES : 2L * bytesThere);
+                endsLater && nearlyThere
+                        ? bytesNeeded + bytesNeeded / SPARE_SHARE
+                        : 2L * bytesThere);
     }
 }

@@ -9,8 +9,8 @@ class RequestRoomTest {
     @Test
     void givenALongArgument_whenItArrives_thenTheBufferGrowsWithItUpToItsEnd() {
         assertThat(RequestRoom.bytes(100_000, 1_000_000)).isEqualTo(200_000);
-        assertThat(RequestRoom.bytes(250_000, 1_000_000)).isEqualTo(1_001_024);
-        assertThat(RequestRoom.bytes(700_000, 1_000_000)).isEqualTo(1_001_024);
+        assertThat(RequestRoom.bytes(250_000, 1_000_000)).isEqualTo(1_015_625);
+        assertThat(RequestRoom.bytes(700_000, 1_000_000)).isEqualTo(1_015_625);
     }
 
     @Test
