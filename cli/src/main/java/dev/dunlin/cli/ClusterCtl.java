@@ -3,21 +3,14 @@ package dev.dunlin.cli;
 
 import dev.dunlin.cli.command.Commands;
 import dev.dunlin.cli.command.Session;
-import io.grpc.netty.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
-import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 
 /// clusterctl: starts, watches and changes clusters.
 public final class ClusterCtl {
-    /// gRPC reports each failed connection here, with a stack trace; commands say it in a line. Held, or the setting would be forgotten.
-    private static final Logger GRPC = Logger.getLogger("io.grpc");
-
     private ClusterCtl() {}
 
     static void main(String[] args) {
@@ -26,9 +19,13 @@ public final class ClusterCtl {
         if (System.getProperty("logback.configurationFile") == null) {
             System.setProperty("logback.configurationFile", "cli-logback.xml");
         }
-        GRPC.setLevel(Level.OFF);
         shortenStart();
-        System.exit(run(systemTerminal(), Environment.system(), args));
+        int status = run(systemTerminal(), Environment.system(), args);
+        // System.exit searches every jar for a logger, so it is called only if returning will not
+        // do.
+        if (status != ExitCode.OK.status() || Thread.activeCount() > 1) {
+            System.exit(status);
+        }
     }
 
     /// Runs one command. {@return its exit status}
@@ -42,10 +39,9 @@ public final class ClusterCtl {
     /// Turns off what libraries would set up at each start, although no command needs it.
     private static void shortenStart() {
         System.setProperty("picocli.disable.closures", "true");
-        System.setProperty("picocli.converters.excludes", "java.sql.*");
+        System.setProperty(
+                "picocli.converters.excludes", "java.sql.*,java.time.(?!Duration|Instant).*");
         System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");
-        // Otherwise gRPC's copy of Netty would start Logback.
-        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
     }
 
     /// Java cannot tell which streams are terminals, so the launcher says so: `-Ddunlin.tty=012` names the descriptors, and

@@ -4,7 +4,7 @@ package dev.dunlin.cli.local;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.controlplane.secrets.NodeLogin;
-import java.nio.file.Files;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -217,12 +217,11 @@ public final class LocalCluster {
         command.add("-Xmx256m");
         command.add("-XX:+UseSerialGC");
         command.add("-XX:TieredStopAtLevel=1");
-        String cache = System.getProperty("dunlin.aot.cache", "");
-        if (!cache.isEmpty() && Files.isReadable(Path.of(cache))) {
-            command.add("-XX:AOTCache=" + cache);
-            command.add("-Xlog:aot=off");
-            command.add("-Xlog:cds=off");
-        }
+        // It shares the class cache that the launcher gave to this process.
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option ->
+                        option.matches("-XX:AOTCache=.*|-Xbootclasspath/a:.*|-Xlog:(aot|cds)=off"))
+                .forEach(command::add);
         command.add("--sun-misc-unsafe-memory-access=allow");
         command.add("--enable-native-access=ALL-UNNAMED");
         command.add("-cp");
