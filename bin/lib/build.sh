@@ -2,6 +2,10 @@
 # What only a checkout needs: build what is missing or old. Sourced by java.sh.
 . "$root/bin/lib/tools.sh"
 
+project_version() {
+  sed -n 's,^  <version>\(.*\)</version>.*,\1,p' "$root/pom.xml"
+}
+
 # The modules whose sources are in a module's jar and target/lib.
 sources_of() {
   case $1 in
