@@ -63,6 +63,12 @@ class JarIT {
     }
 
     @Test
+    void givenALocaleWithItsOwnDigits_whenAClusterRuns_thenReplicasCanReadTheDataSet(
+            @TempDir Path dir) throws Exception {
+        assertThat(run(dir, "-Duser.language=ar", "-Duser.country=EG")).contains("served;");
+    }
+
+    @Test
     void givenFlagsThatForbidNativeMemory_whenStarted_thenTheRightFlagIsNamed(@TempDir Path dir)
             throws Exception {
         assertThat(run(dir, "--sun-misc-unsafe-memory-access=deny"))
