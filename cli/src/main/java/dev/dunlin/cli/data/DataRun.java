@@ -124,6 +124,7 @@ public final class DataRun {
                     DRAW_PERIOD_MS,
                     DRAW_PERIOD_MS,
                     TimeUnit.MILLISECONDS);
+            timer.scheduleWithFixedDelay(new HeapTrim(), 1, 1, TimeUnit.SECONDS);
             return work.run(this);
         } catch (OutOfMemoryError _) {
             throw new Trouble(
