@@ -18,6 +18,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
@@ -92,13 +94,17 @@ public final class Connection implements AutoCloseable {
                     "Bearer " + pass.token());
             builder.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
         }
-        ManagedChannel channel = builder.build();
+        // gRPC's own loop would outlive the channel, and the JVM would wait 300 ms for it at exit.
+        var loop = new NioEventLoopGroup(1, Thread.ofPlatform().name("grpc").daemon().factory());
+        ManagedChannel channel =
+                builder.eventLoopGroup(loop).channelType(NioSocketChannel.class).build();
         return new Connection(
                 target,
                 channel,
                 () -> {
                     channel.shutdownNow();
                     boolean _ = channel.awaitTermination(1, TimeUnit.SECONDS);
+                    loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
                 },
                 false,
                 pass.tls() != null);
