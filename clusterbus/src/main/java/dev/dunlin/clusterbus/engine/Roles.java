@@ -60,9 +60,13 @@ final class Roles {
     /// If our data is that of another shard, it is worth nothing there, and the offset starts at zero; with the
     /// old offset we could win elections.
     void replicate(Node primary) {
+        replicate(primary, !ClusterTable.sameShard(core.myself(), primary));
+    }
+
+    /// @param fullSync whether our data is worth nothing to a replica of `primary`
+    void replicate(Node primary, boolean fullSync) {
         Node myself = core.myself();
-        boolean sameShard = ClusterTable.sameShard(myself, primary);
-        if (!sameShard) {
+        if (fullSync) {
             core.table.migrating.clear();
             core.table.importing.clear();
             core.status = new HostStatus(0, primary.id(), HostStatus.Link.NO_DATA, 0);
@@ -74,14 +78,14 @@ final class Roles {
         core.table.setPrimary(myself, primary);
         myself.shardId = primary.shardId;
         manualFailover.reset();
-        core.outbox.host(follow(primary, !sameShard));
+        core.outbox.host(follow(primary, fullSync));
         core.outbox.save();
         core.topologyChanged();
         if (wasPrimary) {
             core.outbox.saveAndSync();
         }
         heartbeats.announceToAll();
-        core.info("replicating primary=" + primary.id() + " fullSync=" + !sameShard);
+        core.info("replicating primary=" + primary.id() + " fullSync=" + fullSync);
     }
 
     /// {@return the order to replicate from `primary`, by its numeric address if that is known}

@@ -159,13 +159,31 @@ final class SlotOwnership {
                         && claimant.slotCount() == 0
                         && sameShard
                         && head.configEpoch < epoch;
-        if (followWinner || followNewer) {
+        Node successor =
+                lostByHead > 0 && head.slotCount() == 0 && !sameShard ? successorOf(head) : null;
+        if (successor != null) {
+            // The keys of its slots were dropped when it took them.
+            roles.replicate(successor, true);
+        } else if (followWinner || followNewer) {
             if (myself.primary != claimant) {
                 roles.replicate(claimant);
             }
         } else if (!dirty.isEmpty() && myself.isPrimary()) {
             core.outbox.host(new Effect.DropSlotKeys(dirty));
         }
+    }
+
+    /// {@return the primary that has replaced `head` in its shard, or null} One that was away may hear of that first, and only then that
+    /// its other slots had moved to another shard.
+    private @Nullable Node successorOf(Node head) {
+        for (Node node : core.table.nodes()) {
+            if (node.isVoter()
+                    && node.configEpoch > head.configEpoch
+                    && ClusterTable.sameShard(node, head)) {
+                return node;
+            }
+        }
+        return null;
     }
 
     /// Corrects a primary that claims a slot which another node owns under a newer epoch. One UPDATE at a time is enough: if the

@@ -207,4 +207,21 @@ class SlotOwnershipTest {
         assertThat(lonely.all(Effect.DropSlotKeys.class))
                 .containsExactly(new Effect.DropSlotKeys(SlotSet.of(6000)));
     }
+
+    @Test
+    void givenASuccessor_whenTheLastSlotsTurnOutToHaveMovedElsewhere_thenItIsFollowed() {
+        var away = EngineHarness.primary();
+        EngineHarness.Peer successor = away.peer(4);
+        successor.primary = null;
+        successor.slots = EngineHarness.slots(16, 5000);
+        successor.configEpoch = 5;
+        away.pings(4);
+        EngineHarness.Peer target = away.peer(2);
+        target.slots = target.slots.union(EngineHarness.slots(0, 15));
+        target.configEpoch = 4;
+
+        away.pings(2);
+
+        assertThat(away.me().primary()).isEqualTo(successor.id);
+    }
 }
