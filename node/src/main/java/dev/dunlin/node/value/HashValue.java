@@ -33,8 +33,6 @@ import java.util.random.RandomGenerator;
 ///
 /// Thread: owned by the node's loop.
 public final class HashValue extends OpenValue<HashValue> {
-    /// What [#createFrom] returns when a field comes twice.
-    public static final int DUPLICATE_FIELD = Allocator.NULL;
 
     /// The time of a field that does not expire.
     public static final long NO_TIME = 0;
@@ -130,36 +128,6 @@ public final class HashValue extends OpenValue<HashValue> {
     public HashValue seenAt(long nowMs) {
         seenAtMs = nowMs;
         return this;
-    }
-
-    /// Adds a hash with these pairs. The key must not be there yet.
-    ///
-    /// @return the entry, or [#DUPLICATE_FIELD] when a field came twice; then nothing was added
-    /// @throws IOException thrown by `pairs`; then nothing was added either
-    public int createFrom(
-            Database inDatabase,
-            int inSlot,
-            long key,
-            int keyBytes,
-            long hashOfKey,
-            long expireAtMs,
-            Pairs pairs)
-            throws IOException {
-        create(inDatabase, inSlot, key, keyBytes, hashOfKey, expireAtMs);
-        boolean done = false;
-        try {
-            while (pairs.next()) {
-                if (!put(pairs.field(), pairs.value())) {
-                    return DUPLICATE_FIELD;
-                }
-            }
-            done = true;
-            return ref;
-        } finally {
-            if (!done) {
-                inDatabase.delete(inSlot, ref, hashOfKey);
-            }
-        }
     }
 
     /// {@return the root of a copy of the open hash's table, fields and values included; only for a large one}
