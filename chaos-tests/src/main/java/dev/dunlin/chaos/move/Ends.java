@@ -39,7 +39,7 @@ record Ends(Shard owner, Shard other) {
                 cluster.shard(number).stream()
                         .map(node -> requireNonNull(operators.get(node)))
                         .toList();
-        int primary = members.getFirst().list("ROLE").getFirst().asText().equals("master") ? 0 : 1;
+        int primary = members.getFirst().isPrimary() ? 0 : 1;
         return new Shard(
                 members.get(primary),
                 members.get(1 - primary),
@@ -62,6 +62,9 @@ record Ends(Shard owner, Shard other) {
 
     /// {@return what a move has left behind, if anything}
     Optional<String> leftover() {
+        if (owner.replica.isPrimary() || other.replica.isPrimary()) {
+            return Optional.of("a shard has two primaries");
+        }
         for (Operator node : all()) {
             String state = node.latestMove("state");
             if (!state.isEmpty() && !Operator.hasEnded(state)) {

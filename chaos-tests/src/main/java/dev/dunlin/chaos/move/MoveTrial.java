@@ -55,6 +55,7 @@ public final class MoveTrial implements AutoCloseable {
     private @Nullable Tool starter;
     private @Nullable Ends settled;
     private String problem = "";
+    private int starts;
 
     /// Forms a cluster in `environment`, which still belongs to the caller.
     public MoveTrial(Environment environment, Plan plan) {
@@ -154,9 +155,13 @@ public final class MoveTrial implements AutoCloseable {
         String earlier = source.latestMove("name");
         source.order("DEBUG", "HALT-SLOT-MIGRATIONS", mishap.step().word);
         if (mishap.victim() == Mishap.Victim.STARTER) {
+            // In a new folder, because the journal of one that was killed would stop the next.
             starter =
                     new Tool(
                             source.node().log(),
+                            "env",
+                            "XDG_STATE_HOME="
+                                    + source.node().dir().resolve("clusterctl-" + ++starts),
                             plan.server.executable().resolveSibling("clusterctl").toString(),
                             "reshard",
                             "--seed",
@@ -198,9 +203,7 @@ public final class MoveTrial implements AutoCloseable {
         replaced.add(shard.primary().node().name());
         shard.replica().order("CLUSTER", "FAILOVER");
         require(
-                Cluster.await(
-                        Operator.PATIENCE,
-                        () -> shard.replica().list("ROLE").getFirst().asText().equals("master")),
+                Cluster.await(Operator.PATIENCE, () -> shard.replica().isPrimary()),
                 "the replica does not take over");
         return shard.replica().node();
     }

@@ -54,6 +54,10 @@ final class Operator implements AutoCloseable {
         return node.address().getHostString() + ":" + node.address().getPort();
     }
 
+    boolean isPrimary() {
+        return list("ROLE").getFirst().asText().equals("master");
+    }
+
     String id() {
         return order("CLUSTER", "MYID").asText();
     }
