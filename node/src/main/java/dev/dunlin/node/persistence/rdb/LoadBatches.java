@@ -193,19 +193,6 @@ public final class LoadBatches {
         }
     }
 
-    /// {@return whether a node can store this value}
-    public static boolean canBeKept(RdbValue value) {
-        return switch (value) {
-            case RdbValue.StringBytes _,
-                    LongString _,
-                    RdbValue.Sketch _,
-                    RdbValue.Collection _,
-                    RdbValue.StreamParts _ ->
-                    true;
-            case RdbValue.Opaque _ -> false;
-        };
-    }
-
     private void takePiece(LoadStep.Key key, LongString from) throws IOException {
         var step = new LoadStep.PutPiece(key, from.bytes(), from.position(), from.next());
         add(step, step.piece().length);
