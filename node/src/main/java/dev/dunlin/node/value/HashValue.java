@@ -10,7 +10,6 @@ import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.Decimal;
-import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
@@ -48,16 +47,6 @@ public final class HashValue extends OpenValue<HashValue> {
     public interface PairVisitor {
         /// @param pair the hash, which shows the pair
         void visit(HashValue pair);
-    }
-
-    /// The pairs of a hash that is to be created, from a file or another node.
-    public interface Pairs {
-        /// Steps to the next pair; false after the last one.
-        boolean next() throws IOException;
-
-        byte[] field();
-
-        byte[] value();
     }
 
     private final HashIndex index;

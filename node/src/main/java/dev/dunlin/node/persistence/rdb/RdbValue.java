@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
-import dev.dunlin.node.value.HashValue;
 import dev.dunlin.node.value.SortedSetValue;
 import dev.dunlin.node.value.StreamPart;
 import java.io.IOException;
@@ -68,7 +67,7 @@ public sealed interface RdbValue
     }
 
     /// The fields of a hash with their values.
-    final class HashPairs implements Collection, HashValue.Pairs {
+    final class HashPairs implements Collection {
         private static final byte[] NO_BYTES = {};
 
         private final RdbType type;
@@ -103,13 +102,11 @@ public sealed interface RdbValue
         }
 
         /// {@return the field of the current pair; the array belongs to the caller}
-        @Override
         public byte[] field() {
             return field;
         }
 
         /// {@return the value of the current pair; the array belongs to the caller}
-        @Override
         public byte[] value() {
             return elements.element();
         }
