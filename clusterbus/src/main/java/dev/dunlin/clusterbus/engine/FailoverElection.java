@@ -309,7 +309,12 @@ final class FailoverElection {
         if (standing.proven()) {
             startMs = Math.min(startMs, core.nowMs + turn(primary) * turnMs());
         } else if (standing.rank() != rank) {
-            startMs += (standing.rank() - rank) * RANK_DELAY_MS;
+            long movedMs = startMs + (standing.rank() - rank) * RANK_DELAY_MS;
+            // When a sibling drops out, those that are still ahead keep their head start.
+            startMs =
+                    Math.max(
+                            movedMs,
+                            Math.min(startMs, core.nowMs + standing.rank() * RANK_DELAY_MS));
         }
         rank = standing.rank();
         if (core.nowMs - startMs > core.config.electionTimeoutMs()) {

@@ -36,6 +36,11 @@ class SimulationTest {
     }
 
     @Test
+    void givenThreeReplicas_whenTheBestFailsWhileTheOthersWait_thenTheSecondKeepsItsHeadStart() {
+        Scenarios.lostShards(1877);
+    }
+
+    @Test
     void givenClocksThatAreSet_whenProcessesGoByThem_thenNobodyFailsEarlierOrLater() {
         Seeds.forEachSeed(SEEDS / 4, Scenarios::clocksAreSet);
     }
