@@ -128,7 +128,7 @@ class SlotMoveSimulationTest {
                         claimedMs = nowMs;
                     }
                 }
-                case WAIT, AUTHENTICATE, COPY, RESEND -> {}
+                case WAIT, AUTHENTICATE, COPY, RESEND, RESEND_LONG -> {}
             }
         }
 
