@@ -6,7 +6,7 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.backup.run.Trouble;
 import dev.dunlin.backup.server.Cut;
-import dev.dunlin.backup.server.Info;
+import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import java.io.IOException;
@@ -109,7 +109,7 @@ public final class LiveImport {
 
     private void requireApart(Target target) throws IOException {
         for (Shard shard : source.patiently(progress, source::shards)) {
-            Info info = source.info(shard);
+            ServerInfo info = source.info(shard);
             for (Shard other : target.shards()) {
                 // A replica has the replication id of its primary.
                 if (target.servers()

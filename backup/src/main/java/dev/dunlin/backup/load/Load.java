@@ -4,7 +4,7 @@ package dev.dunlin.backup.load;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Trouble;
-import dev.dunlin.backup.server.Info;
+import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.clusterbus.model.SlotSet;
 import java.io.IOException;
@@ -69,7 +69,7 @@ public final class Load {
     /// {@return the target, once it is at rest} Throws if it must be empty and is not.
     Target target() throws IOException {
         Target target = servers.patiently(progress, () -> new Target(servers));
-        long keys = target.sum(Info::keys);
+        long keys = target.sum(ServerInfo::keys);
         if (keys > 0 && options.existing() == LoadOptions.Existing.REFUSE) {
             throw new Trouble(
                     Trouble.Kind.PRECONDITION,
@@ -129,7 +129,7 @@ public final class Load {
         }
         evictedBefore = evicted(target);
         boolean flush = options.existing() == LoadOptions.Existing.FLUSH;
-        long doomed = flush ? target.sum(Info::keys) : 0;
+        long doomed = flush ? target.sum(ServerInfo::keys) : 0;
         if (doomed > 0) {
             options.approveFlush().accept(doomed);
         }

@@ -2,8 +2,8 @@
 package dev.dunlin.backup.load;
 
 import dev.dunlin.backup.run.Trouble;
-import dev.dunlin.backup.server.Info;
 import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.clusterbus.model.Slot;
@@ -62,7 +62,7 @@ final class Target {
     }
 
     /// {@return the sum of a number over all shards}
-    long sum(ToLongFunction<Info> number) throws IOException {
+    long sum(ToLongFunction<ServerInfo> number) throws IOException {
         long sum = 0;
         for (Shard shard : shards) {
             sum += number.applyAsLong(servers.info(shard));

@@ -3,8 +3,8 @@ package dev.dunlin.backup.load;
 
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
-import dev.dunlin.backup.server.Info;
 import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.clusterbus.model.Slot;
@@ -56,7 +56,8 @@ final class TimeRelease {
                 progress,
                 () -> {
                     var target = new Target(servers);
-                    var phase = progress.begin("setting expiry times", target.sum(Info::keys));
+                    var phase =
+                            progress.begin("setting expiry times", target.sum(ServerInfo::keys));
                     Parallel.map(
                             target.shards(),
                             target.shards().size(),

@@ -80,8 +80,8 @@ public final class Link implements Closeable {
         }
     }
 
-    public Info info() throws IOException {
-        return Info.parse(call("INFO").toString());
+    public ServerInfo info() throws IOException {
+        return ServerInfo.parse(call("INFO").toString());
     }
 
     /// {@return what it means that the server has refused `what`}

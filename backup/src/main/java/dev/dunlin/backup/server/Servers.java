@@ -105,7 +105,7 @@ public final class Servers implements Closeable {
         }
     }
 
-    public Info info(Shard shard) throws IOException {
+    public ServerInfo info(Shard shard) throws IOException {
         return ask(shard.address(), Link::info);
     }
 
@@ -114,7 +114,7 @@ public final class Servers implements Closeable {
     /// @throws Trouble unless each slot has exactly one owner, who has all of its keys
     public List<Shard> shards() throws IOException {
         HostPort seed = seed();
-        Info info = ask(seed, Link::info);
+        ServerInfo info = ask(seed, Link::info);
         if (!info.text("sentinel_masters").isEmpty()) {
             throw new Trouble(
                     Trouble.Kind.USAGE,
@@ -167,7 +167,7 @@ public final class Servers implements Closeable {
         return seeds.getLast();
     }
 
-    private static Shard shard(HostPort address, Info info, SlotSet slots) throws Trouble {
+    private static Shard shard(HostPort address, ServerInfo info, SlotSet slots) throws Trouble {
         if (info.number("loading") != 0) {
             throw unsettled(address + " is loading its data");
         }

@@ -44,7 +44,7 @@ public final class Snapshot {
     Snapshot(Shard shard, Link link, Cut.Wish wish) throws IOException {
         this.shard = shard;
         this.link = link;
-        Info before = link.info();
+        ServerInfo before = link.info();
         keys = before.keys();
         boolean withWrites = wish == Cut.Wish.DATA_AND_WRITES;
         if (wish != Cut.Wish.SAVED_DATA) {

@@ -8,16 +8,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The reply to INFO.
-public record Info(Map<String, String> fields) {
+public record ServerInfo(Map<String, String> fields) {
     private static final Pattern KEYS = Pattern.compile("keys=(\\d{1,18}),");
 
-    static Info parse(String text) {
+    static ServerInfo parse(String text) {
         Map<String, String> fields = new HashMap<>();
         text.lines()
                 .map(line -> line.split(":", 2))
                 .filter(pair -> pair.length == 2)
                 .forEach(pair -> fields.put(pair[0], pair[1]));
-        return new Info(fields);
+        return new ServerInfo(fields);
     }
 
     /// {@return a field, empty when it is missing}
