@@ -155,8 +155,10 @@ final class ClusterInvariants {
         answersMs.sort(Comparator.reverseOrder());
         long sinceMs = node.trueMs(lease.confirmedSinceMs());
         check(
-                // If it has not changed, the voters may have.
-                (before != null && lease.equals(before.lease()))
+                // A lease that is kept or cut short rests on those who were voters when it began.
+                (before != null
+                                && lease.confirmedSinceMs() == before.lease().confirmedSinceMs()
+                                && lease.validUntilMs() <= before.lease().validUntilMs())
                         || sinceMs <= answersMs.get(needed - 1),
                 node,
                 "its lease counts from "
