@@ -26,7 +26,7 @@ final class IsolatePrimaryWithClient implements Scenario {
     static final double ACK_WINDOW_NODE_TIMEOUTS_MAX = 1.0;
 
     /// Stock Redis keeps acknowledging for at least this many node timeouts. The timeout runs from its last ping, which was
-    /// some time before the cut: 0.99 has been seen. A primary with a lease of half a node timeout stops earlier than this.
+    /// some time before the cut: 0.99 has been seen. A primary with a lease of a third of a node timeout stops earlier than this.
     static final double CONTROL_ACK_WINDOW_NODE_TIMEOUTS_MIN = 0.75;
 
     private final Direction direction;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param announced how other nodes reach us; if the ip is empty, we learn it from the first connections
 /// @param humanNodename human-readable name to announce, null for none
 /// @param nodeTimeoutMs `cluster-node-timeout`
-/// @param leaseMs how long an answered ping of a primary lets it serve, 0 for half the node timeout; all nodes of a cluster
+/// @param leaseMs how long an answered ping of a primary lets it serve, 0 for a third of the node timeout; all nodes of a cluster
 ///     must agree on it
 /// @param fastFailover whether a dead process may count as failed before a node timeout has passed; see [FailureDetection]
 /// @param replicaValidityFactor 0 lets a replica with data of any age fail over
@@ -39,12 +39,21 @@ public record EngineConfig(
     private static final long TICK_MS_MAX = 100;
     private static final long HANDSHAKE_MS_MIN = 10_000;
 
+    /// A lease outlasts three heartbeats, unless that is more than half a node timeout.
+    private static final long LEASE_MS_MIN = 333;
+
     /// Fills in what is derived from the node timeout.
     public EngineConfig {
         if (nodeTimeoutMs <= 0) {
             throw new IllegalArgumentException("node timeout must be positive: " + nodeTimeoutMs);
         }
-        leaseMs = leaseMs == 0 ? Math.max(1, nodeTimeoutMs / 2) : leaseMs;
+        leaseMs =
+                leaseMs == 0
+                        ? Math.clamp(
+                                LEASE_MS_MIN,
+                                Math.max(1, nodeTimeoutMs / 3),
+                                Math.max(1, nodeTimeoutMs / 2))
+                        : leaseMs;
         pingIntervalMs = pingIntervalMs == 0 ? Math.max(1, nodeTimeoutMs / 2) : pingIntervalMs;
         if (leaseMs < 0 || leaseMs > nodeTimeoutMs) {
             throw new IllegalArgumentException(
@@ -66,6 +75,12 @@ public record EngineConfig(
     /// How often primaries ping each other, and a replica its primary: often enough that a lease survives a few lost answers.
     public long heartbeatIntervalMs() {
         return Math.min(pingIntervalMs, Math.max(100, nodeTimeoutMs / 10));
+    }
+
+    /// How long another primary may serve on an answer of ours. Older versions take half a node timeout, so that is assumed of every node
+    /// that does not say otherwise.
+    long leaseMsOf(Node primary) {
+        return primary.shortLease ? leaseMs : Math.max(leaseMs, nodeTimeoutMs / 2);
     }
 
     /// How long an answered ping lets a primary serve if it has no replica: until the silent others count as failed. Nobody can

@@ -13,7 +13,7 @@ import java.util.List;
 ///
 /// Two kinds of evidence lead to PFAIL:
 /// - silence: a ping has no answer for a node timeout, and nothing else came in that time either;
-/// - a dead process: for the length of a lease (half a node timeout) it sent nothing and we did not confirm its lease; its side
+/// - a dead process: for the length of its lease (a third of a node timeout) it sent nothing and we did not confirm its lease; its side
 ///   ended the links, and none is left; and at least two connects in a row were refused, the last one just now. One refused
 ///   connect, or a restart that is quicker than the lease, is not enough. This counts only where haste helps: for a primary whose
 ///   replica is in sync and can take its slots. Any other process has a whole node timeout to come back.
@@ -167,7 +167,7 @@ final class FailureDetection {
     }
 
     private boolean isDeadProcess(Node node) {
-        long leaseMs = core.config.leaseMs();
+        long leaseMs = core.config.leaseMsOf(node);
         return node.refusedConnects >= REFUSED_CONNECTS_MIN
                 && core.nowMs - node.lastRefusedMs <= REFUSED_RECENTLY_MS
                 && node.linksEndedByPeer

@@ -30,7 +30,10 @@ final class HeaderComposer {
         Node myself = core.myself();
         Node head = myself.head();
         NodeAddress address = myself.address;
-        int messageFlags = MessageFlags.EXT_DATA | (paused ? MessageFlags.PAUSED : 0);
+        int messageFlags =
+                MessageFlags.EXT_DATA
+                        | MessageFlags.SHORT_LEASE
+                        | (paused ? MessageFlags.PAUSED : 0);
         return new BusHeader(
                 myself.id(),
                 core.table.currentEpoch(),

@@ -11,6 +11,7 @@ import dev.dunlin.clusterbus.wire.FailoverAuthAck;
 import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
 import dev.dunlin.clusterbus.wire.LightPublish;
 import dev.dunlin.clusterbus.wire.Meet;
+import dev.dunlin.clusterbus.wire.MessageFlags;
 import dev.dunlin.clusterbus.wire.MfStart;
 import dev.dunlin.clusterbus.wire.Ping;
 import dev.dunlin.clusterbus.wire.Pong;
@@ -189,6 +190,7 @@ final class Inbox {
 
     private void headerEffects(Node sender, BusHeader header) {
         sender.dataReceivedMs = core.nowMs;
+        sender.shortLease = header.messageFlags().has(MessageFlags.SHORT_LEASE);
         if (header.messageFlags().hasExtData()) {
             sender.set(NodeFlags.EXTENSIONS_SUPPORTED);
         }

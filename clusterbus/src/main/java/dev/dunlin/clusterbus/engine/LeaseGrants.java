@@ -6,7 +6,7 @@ import dev.dunlin.clusterbus.wire.BusHeader;
 
 /// What a primary promises the other primaries by answering their pings: the counterpart of [WriteLease].
 ///
-/// An answer confirms the asker's lease for [EngineConfig#leaseMs]. During that time we do not vote for a replacement of the
+/// An answer confirms the asker's lease for [EngineConfig#leaseMsOf]. During that time we do not vote for a replacement of the
 /// asker, unless it agreed to a manual failover. The answer confirms nothing if we have voted for a replacement, if the asker
 /// has failed, or if another node owns slots that it claims. To say so, our gossip then contains the asker itself, flagged FAIL.
 /// Redis ignores such an entry about itself.
@@ -33,7 +33,7 @@ final class LeaseGrants {
     boolean promisedTo(Node primary) {
         // Promises from before a restart are forgotten, so assume the worst.
         long promisedMs = Math.max(primary.lastConfirmedMs, core.startedMs);
-        return core.nowMs < promisedMs + core.config.leaseMs();
+        return core.nowMs < promisedMs + core.config.leaseMsOf(primary);
     }
 
     private boolean claimsWhatOthersOwn(Node asker, BusHeader header) {

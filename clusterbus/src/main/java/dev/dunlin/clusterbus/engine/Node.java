@@ -97,6 +97,9 @@ final class Node implements Comparable<Node> {
     /// When we last answered its ping with an answer that confirms its lease.
     long lastConfirmedMs;
 
+    /// Whether its last message said that it has the short lease; see [EngineConfig#leaseMsOf].
+    boolean shortLease;
+
     /// When we last sent it a PING.
     long lastPingMs;
 

@@ -12,11 +12,14 @@ public record MessageFlags(int bits) {
     /// The sender understands extensions, and may have attached some.
     public static final int EXT_DATA = 1 << 2;
 
+    /// The sender's lease is the short one. Only Dunlin sets this bit; other servers ignore it.
+    public static final int SHORT_LEASE = 1 << 7;
+
     public static final MessageFlags NONE = new MessageFlags(0);
 
     /// Keeps only the bits that are defined here.
     public MessageFlags {
-        bits &= PAUSED | FORCE_ACK | EXT_DATA;
+        bits &= PAUSED | FORCE_ACK | EXT_DATA | SHORT_LEASE;
     }
 
     public boolean has(int mask) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.wire.Fail;
+import dev.dunlin.clusterbus.wire.MessageFlags;
 import dev.dunlin.clusterbus.wire.Pong;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -178,6 +179,19 @@ class FailureDetectionTest {
         refuseFor(400);
         assertThat(harness.node(2).flags().isSuspected()).isFalse();
         refuseFor(200);
+        assertThat(harness.node(2).flags().isSuspected()).isTrue();
+    }
+
+    /// Any other node may be an older one, which serves for half a node timeout.
+    @Test
+    void givenDeadProcess_whenItHadSaidThatItsLeaseIsShort_thenItIsSuspectedAfterThat() {
+        harness.peer(2).messageFlags |= MessageFlags.SHORT_LEASE;
+        harness.pings(2);
+        processDies(2);
+
+        refuseFor(300);
+        assertThat(harness.node(2).flags().isSuspected()).isFalse();
+        refuseFor(100);
         assertThat(harness.node(2).flags().isSuspected()).isTrue();
     }
 

@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class WriteLeaseTest {
-    private static final long LEASE_MS = EngineHarness.NODE_TIMEOUT_MS / 2;
+    private static final long LEASE_MS = 333;
 
     private final EngineHarness harness = EngineHarness.primary();
 

@@ -57,7 +57,7 @@ class SimulationTest {
     void givenPrimary_whenItsProcessDies_thenAReplicaServesInAboutALease() {
         var times = FailoverTimes.measure(1, 40, 3, 2, SimCluster::kill);
 
-        assertThat(times.percentile(50)).as("%s", times).isLessThanOrEqualTo(600);
+        assertThat(times.percentile(50)).as("%s", times).isLessThanOrEqualTo(400);
         assertThat(times.percentile(99)).as("%s", times).isLessThanOrEqualTo(1000);
     }
 

@@ -266,7 +266,7 @@ public final class Directives {
     public static final Setting<Boolean> CLUSTER_ALLOW_SHARD_CHANNELS_WHEN_DOWN = CLUSTER.mutable("cluster-allow-pubsubshard-when-down", yesNo(), true,
             "serve shard channels while the cluster is down");
     public static final Setting<Boolean> CLUSTER_FAST_FAILOVER = CLUSTER.mutable("cluster-fast-failover", yesNo(), true,
-            "a primary whose process is gone counts as failed after half a node timeout, if a replica in sync can take over. Not in Redis");
+            "a primary whose process is gone counts as failed after a third of a node timeout, if a replica in sync can take over. Not in Redis");
     public static final Setting<Boolean> CLUSTER_REPLICA_NO_FAILOVER = CLUSTER.mutable("cluster-replica-no-failover", yesNo(), false,
             "this replica never takes over by itself", "cluster-slave-no-failover");
     public static final Setting<Integer> CLUSTER_REPLICA_VALIDITY_FACTOR = CLUSTER.mutable("cluster-replica-validity-factor", integer(0, MAX), 10,
