@@ -80,10 +80,11 @@ final class FailoverElection {
 
     private long retryMs;
 
-    /// When replication from the failed primary began again.
+    /// When replication from the failed primary began again, or when we learned that it is our primary.
     private long backSinceMs = NEVER;
 
     private boolean linkWasUp;
+    private @Nullable Node followed;
 
     private long epoch;
     private final TreeSet<NodeId> votes = new TreeSet<>();
@@ -99,6 +100,7 @@ final class FailoverElection {
         this.heartbeats = heartbeats;
         this.manualFailover = manualFailover;
         this.roles = roles;
+        this.followed = core.myself().primary;
     }
 
     /// Does what is due. Called at the end of every step of the engine.
@@ -165,15 +167,17 @@ final class FailoverElection {
                 && !isJustBack();
     }
 
-    /// Notes when replication from a failed primary begins again.
+    /// Notes when replication from a failed primary begins again, or for the first time. A replica that slept through a failover
+    /// hears of the winner when that comes back: it lacks all of its writes, and does not know its siblings yet.
     private void watchReturn(Node primary) {
         boolean up = core.status.link() == HostStatus.Link.UP;
         if (!primary.isFailed()) {
             backSinceMs = NEVER;
-        } else if (up && !linkWasUp) {
+        } else if ((up && !linkWasUp) || primary != followed) {
             backSinceMs = core.nowMs;
         }
         linkWasUp = up;
+        followed = primary;
     }
 
     /// {@return whether replication from the failed primary has just begun again, so that the primary should go on instead}

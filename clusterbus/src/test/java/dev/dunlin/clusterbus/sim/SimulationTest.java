@@ -41,6 +41,11 @@ class SimulationTest {
     }
 
     @Test
+    void givenReplicasThatSleptThroughAFailover_whenItsWinnerComesBack_thenTheyDoNotDeposeIt() {
+        Scenarios.lostShards(905);
+    }
+
+    @Test
     void givenClocksThatAreSet_whenProcessesGoByThem_thenNobodyFailsEarlierOrLater() {
         Seeds.forEachSeed(SEEDS / 4, Scenarios::clocksAreSet);
     }
