@@ -385,7 +385,11 @@ public final class SimNode {
             case Effect.Disconnect(LinkId link) -> cluster.network.disconnect(this, link);
             case Effect.Send send -> {
                 cluster.checkBeforeSend(this, send, disk.synced());
+                // If the link breaks, the engine hears of it after this step, as on a real bus.
+                busy = true;
                 cluster.network.send(this, send.link(), send.message());
+                busy = false;
+                scheduleDrain();
             }
             case Effect.PublishView(ClusterView published) -> view = published;
             case Effect.ReplicateFrom(NodeId primary, var _, boolean fullSync) ->
