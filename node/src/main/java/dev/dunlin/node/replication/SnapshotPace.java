@@ -5,15 +5,15 @@ package dev.dunlin.node.replication;
 /// small slices, while it serves clients.
 ///
 /// The loop returns to the snapshot in each of its turns. How long it was away shows whether it had other work. While it has,
-/// slices are so small that the next batch of commands hardly waits for one, and after each slice the other work gets as much
-/// time as the slice took. After a turn without other work the snapshot continues at once.
+/// a slice takes about as long as that work did, and after each slice the other work gets as much time as the slice took. After a
+/// turn without other work the snapshot continues at once.
 ///
 /// Pure: the caller passes in times of a monotonic clock. Thread: the owner's.
 public final class SnapshotPace {
     /// Size of a slice when nothing else is waiting.
     public static final int SLICE_BYTES = 64 << 10;
 
-    /// Size of a slice between two batches of commands, about a tenth of a millisecond of work.
+    /// The smallest slice between two batches of commands, about a tenth of a millisecond of work.
     static final int BUSY_SLICE_BYTES = 16 << 10;
 
     /// Polling sockets that have no data takes less than this.
@@ -26,6 +26,10 @@ public final class SnapshotPace {
     private long leftNs;
     private long busyUntilNs;
     private long owedNs;
+    private int sliceBytes;
+
+    /// The speed of the last slice.
+    private double bytesPerNs;
 
     public SnapshotPace(long nowNs) {
         leftNs = nowNs;
@@ -48,12 +52,17 @@ public final class SnapshotPace {
         if (owedNs > 0) {
             return 0;
         }
-        return nowNs - busyUntilNs < 0 ? BUSY_SLICE_BYTES : SLICE_BYTES;
+        sliceBytes =
+                nowNs - busyUntilNs < 0
+                        ? Math.clamp((long) (awayNs * bytesPerNs), BUSY_SLICE_BYTES, SLICE_BYTES)
+                        : SLICE_BYTES;
+        return sliceBytes;
     }
 
     /// The slice was taken.
     public void end(long nowNs) {
         owedNs = nowNs - beganNs;
+        bytesPerNs = (double) sliceBytes / Math.max(1, owedNs);
         leftNs = nowNs;
     }
 }

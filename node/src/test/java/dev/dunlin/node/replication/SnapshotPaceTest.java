@@ -36,6 +36,20 @@ class SnapshotPaceTest {
     }
 
     @Test
+    void givenClientsWithLongTurns_whenTheLoopComesBack_thenTheSnapshotStillGetsItsHalf() {
+        long snapshotNs = 0;
+        for (int turn = 0; turn < 1000; turn++) {
+            long tookNs = back(300 * US) * 6L;
+            if (tookNs > 0) {
+                take(tookNs);
+            }
+            snapshotNs += tookNs;
+        }
+
+        assertThat((double) snapshotNs / nowNs).isBetween(0.45, 0.5);
+    }
+
+    @Test
     void givenAnIdleMomentBetweenBatches_whenTheLoopComesBack_thenItIsUsedForASmallSlice() {
         back(300 * US);
         take(100 * US);
