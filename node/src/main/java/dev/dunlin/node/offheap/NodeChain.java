@@ -8,10 +8,12 @@ package dev.dunlin.node.offheap;
 ///          | first | last | nodes | more, for its owner ...
 ///
 /// node     0          4      8       12      16           a block of its own
-///          | previous | next | flags | bytes | content ...
+///          | previous | next | flags | bytes | gap | content ...
 ///
-/// flags: bits 0-7 for the owner of the chain, bit 8 pinned, bit 9 removed from its chain while pinned
+/// flags: bits 0-7 for the owner of the chain, bit 8 pinned, bit 9 removed from its chain while pinned, bits 16-31 size of the gap
 /// ```
+///
+/// The gap lets the content grow and shrink at its start without being moved.
 ///
 /// A running snapshot pins the nodes that it still has to write. The content of a pinned node must not change: to change it, make
 /// a copy and put that into the chain ([#replace]). A pinned node that is removed from its chain is left to the snapshot, which
@@ -25,6 +27,9 @@ public final class NodeChain {
     /// Bytes that a node takes besides its content.
     public static final int NODE_HEADER_BYTES = 16;
 
+    /// The largest gap before the content of a node.
+    public static final int GAP_BYTES_MAX = 0xFFFF;
+
     private static final int LAST = 4;
     private static final int NODES = 8;
 
@@ -35,6 +40,7 @@ public final class NodeChain {
     private static final int OWN_MASK = 0xFF;
     private static final int PINNED_FLAG = 0x100;
     private static final int LEFT_FLAG = 0x200;
+    private static final int GAP_SHIFT = 16;
 
     private final Allocator allocator;
 
@@ -195,7 +201,17 @@ public final class NodeChain {
 
     /// {@return the address of the content}
     public long content(int node) {
-        return allocator.address(node) + NODE_HEADER_BYTES;
+        return allocator.address(node) + NODE_HEADER_BYTES + gap(node);
+    }
+
+    /// {@return how many unused bytes come before the content}
+    public int gap(int node) {
+        return flags(node) >>> GAP_SHIFT;
+    }
+
+    /// Says where the content begins from now on; nothing is moved.
+    public void gap(int node, int bytes) {
+        flags(node, (flags(node) & ~(GAP_BYTES_MAX << GAP_SHIFT)) | bytes << GAP_SHIFT);
     }
 
     /// {@return how many bytes of content there are}
@@ -207,7 +223,7 @@ public final class NodeChain {
         Memory.putInt(allocator.address(node) + BYTES, bytes);
     }
 
-    /// {@return how many bytes of content the node has room for}
+    /// {@return how many bytes the node has for gap and content}
     public long capacity(int node) {
         return allocator.capacity(node) - NODE_HEADER_BYTES;
     }

@@ -369,9 +369,35 @@ final class ListNodes {
     }
 
     private void insertInto(long header, int node, boolean first, ListpackElement element) {
-        long listpack = content(node);
-        insertInto(
-                header, node, first ? Listpack.first(listpack) : Listpack.end(listpack), element);
+        if (first) {
+            prepend(header, node, element);
+        } else {
+            insertInto(header, node, Listpack.end(content(node)), element);
+        }
+    }
+
+    /// Adds an element before the first one. When the gap is used up, it gets all free room, so that the content seldom moves.
+    private void prepend(long header, int node, ListpackElement element) {
+        int more = element.entryBytes();
+        int changed = node;
+        if (chains.isPinned(node) || chains.gap(node) < more) {
+            changed = writable(header, node, (long) bytes(node) + more);
+            moveContent(
+                    changed,
+                    (int)
+                            Math.min(
+                                    chains.capacity(changed) - bytes(changed),
+                                    NodeChain.GAP_BYTES_MAX));
+        }
+        Listpack.growAtStart(content(changed), element);
+        chains.gap(changed, chains.gap(changed) - more);
+        sized(changed);
+    }
+
+    private void moveContent(int node, int gap) {
+        long content = content(node);
+        chains.gap(node, gap);
+        Memory.copy(content, content(node), bytes(node));
     }
 
     private void insertInto(long header, int node, int at, ListpackElement element) {
@@ -385,7 +411,13 @@ final class ListNodes {
     /// @return the node's reference, which may have changed
     private int take(long header, int node, int from, int elements) {
         int changed = writable(header, node, bytes(node));
-        Listpack.delete(content(changed), from, elements);
+        long listpack = content(changed);
+        if (from == Listpack.first(listpack)
+                && chains.gap(changed) + bytes(changed) <= NodeChain.GAP_BYTES_MAX) {
+            chains.gap(changed, chains.gap(changed) + Listpack.shrinkAtStart(listpack, elements));
+        } else {
+            Listpack.delete(listpack, from, elements);
+        }
         return cutToHalf(header, sized(changed));
     }
 
@@ -470,6 +502,9 @@ final class ListNodes {
     private int writable(long header, int node, long bytes) {
         boolean pinned = chains.isPinned(node);
         if (!pinned && bytes <= chains.capacity(node)) {
+            if (chains.gap(node) + bytes > chains.capacity(node)) {
+                moveContent(node, 0);
+            }
             return node;
         }
         long room =

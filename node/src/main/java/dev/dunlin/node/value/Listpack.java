@@ -219,6 +219,30 @@ public final class Listpack {
         addToCount(listpack, 1);
     }
 
+    /// Adds an element at the start, without moving the others: the blob begins [ListpackElement#entryBytes] earlier, and must have room there.
+    static void growAtStart(long listpack, ListpackElement element) {
+        long start = moveHeader(listpack, -element.entryBytes(), 1);
+        element.writeTo(start + HEADER_BYTES);
+    }
+
+    /// Removes the first `count` elements, which must exist, without moving the others.
+    ///
+    /// @return how many bytes later the blob begins
+    static int shrinkAtStart(long listpack, int count) {
+        int bytes = skip(listpack, HEADER_BYTES, count) - HEADER_BYTES;
+        moveHeader(listpack, bytes, -count);
+        return bytes;
+    }
+
+    private static long moveHeader(long listpack, int distance, int countChange) {
+        long start = listpack + distance;
+        short count = Memory.getShort(listpack + COUNT_OFFSET);
+        Memory.putInt(start, bytes(listpack) - distance);
+        Memory.putShort(start + COUNT_OFFSET, count);
+        addToCount(start, countChange);
+        return start;
+    }
+
     /// Replaces an element. The blob must have room for [#bytesAfterReplace].
     public static void replace(long listpack, int entry, ListpackElement element) {
         splice(listpack, entry, entryBytes(listpack + entry), element.entryBytes());
