@@ -51,6 +51,7 @@ public final class MoveTrial implements AutoCloseable {
     private final Plan plan;
     private final Cluster cluster;
     private final TrialData data = new TrialData();
+    private final WritePace writes = new WritePace();
     private final Map<ChaosNode, Operator> operators = new HashMap<>();
     private @Nullable Tool starter;
     private @Nullable Ends settled;
@@ -93,7 +94,7 @@ public final class MoveTrial implements AutoCloseable {
             for (Operator node : before.all()) {
                 writers.start(
                         node.node().name(),
-                        stopped -> data.write(cluster, node.node(), appends, stopped));
+                        stopped -> data.write(cluster, node.node(), appends, writes, stopped));
             }
             require(awaitWrites(appends), "no writes before the move");
             begin(before, mishap);
@@ -111,6 +112,7 @@ public final class MoveTrial implements AutoCloseable {
             if (!awaitWrites(appends)) {
                 return failed("no writes after healing");
             }
+            writes.hasten();
             writers.stopAll();
         } finally {
             close();
@@ -129,7 +131,8 @@ public final class MoveTrial implements AutoCloseable {
         }
     }
 
-    private static boolean awaitWrites(Appends appends) {
+    private boolean awaitWrites(Appends appends) {
+        writes.hasten();
         long wanted = appends.replicated() + WRITES_AROUND;
         return Cluster.await(SETTLING, () -> appends.replicated() >= wanted);
     }
@@ -174,12 +177,19 @@ public final class MoveTrial implements AutoCloseable {
         } else {
             source.migrateSlots(TrialData.SLOTS, target);
         }
+        var looks = new Pace(starter == null ? 100 : 10);
         require(
                 Cluster.await(
                         SETTLING,
-                        () ->
-                                !source.latestMove("name").equals(earlier)
-                                        && hasReached(source.latestMove("state"), mishap.step())),
+                        () -> {
+                            looks.await();
+                            return !source.latestMove("name").equals(earlier);
+                        }),
+                "the move does not begin");
+        writes.hasten();
+        require(
+                Cluster.await(
+                        SETTLING, () -> hasReached(source.latestMove("state"), mishap.step())),
                 "the move does not reach its step");
     }
 
@@ -220,6 +230,7 @@ public final class MoveTrial implements AutoCloseable {
         try (var helper = new Workers();
                 NodeProbe probe = cluster.probe(source)) {
             probe.invoke("PING");
+            writes.hasten();
             helper.start(
                     "go on",
                     _ -> {
@@ -232,6 +243,7 @@ public final class MoveTrial implements AutoCloseable {
                 case PAUSE -> pause(victim);
                 case PARTITION -> cutOff(victim == null ? STARTER : victim.name());
             }
+            writes.hasten();
             helper.stopAll();
         }
         // Connections to a node that was killed are broken.
@@ -284,7 +296,7 @@ public final class MoveTrial implements AutoCloseable {
 
     /// {@return the roles once the cluster has come to rest by itself; if it does not, `problem` says why}
     private Optional<Ends> settle() {
-        var pace = new Pace(5);
+        var pace = new Pace(2);
         Cluster.await(
                 SETTLING,
                 () -> {

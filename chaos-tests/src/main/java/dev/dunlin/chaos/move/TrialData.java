@@ -7,7 +7,6 @@ import dev.dunlin.chaos.client.Reply;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.NodeProbe;
-import dev.dunlin.chaos.workload.Pace;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -26,7 +25,6 @@ final class TrialData {
     private static final int LONG_LIST_ELEMENTS = 300;
     private static final int VALUE_BYTES = 2000;
     private static final int BALLAST_BYTES = 32 << 10;
-    private static final int WRITES_PER_SECOND = 50;
 
     private final List<String> tags = Operator.tags(SLOTS);
     private final String value = Cargo.text(VALUE_BYTES, new SplittableRandom(1));
@@ -65,13 +63,18 @@ final class TrialData {
     }
 
     /// Writes to one node, whatever its role, so that two nodes that serve the same slot do not go unnoticed.
-    void write(Cluster cluster, ChaosNode node, Appends appends, BooleanSupplier stopped) {
+    void write(
+            Cluster cluster,
+            ChaosNode node,
+            Appends appends,
+            WritePace pace,
+            BooleanSupplier stopped) {
         try (var client =
                 new RawRespClient(
                         node.address(),
                         cluster.environment().clientAddress(NodeProbe.GROUP),
                         Duration.ofSeconds(4))) {
-            var pace = new Pace(WRITES_PER_SECOND);
+            boolean refused = false;
             for (int i = 0; !stopped.getAsBoolean(); i++) {
                 String element = node.name() + "-" + i;
                 Appends.Fate fate =
@@ -85,6 +88,10 @@ final class TrialData {
                                             : Appends.Fate.ACKNOWLEDGED;
                         };
                 appends.add(element, node.name(), fate);
+                if (refused != (fate == Appends.Fate.REFUSED)) {
+                    refused = !refused;
+                    pace.hasten();
+                }
                 pace.await();
             }
         }
