@@ -55,8 +55,8 @@ import java.util.List;
 public final class Families {
     private Families() {}
 
-    /// {@return each family's table}
-    public static List<List<Command>> all() {
+    /// {@return each family's table} Nodes that start at the same time take turns, or each of them would link all handlers.
+    public static synchronized List<List<Command>> all() {
         return List.of(
                 StringCommands.table(),
                 BitmapCommands.table(),
