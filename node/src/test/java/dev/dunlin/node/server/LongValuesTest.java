@@ -10,6 +10,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -196,6 +197,38 @@ class LongValuesTest {
                                         payload(out -> compressed(out.writeByte(0), 2_100_000))))
                         .isEqualTo("-ERR Bad data format");
                 assertThat(c.call("STRLEN", "string")).isEqualTo(":52800001");
+            }
+        }
+    }
+
+    @Test
+    void givenASmallHeap_whenAScriptGetsMoreArgumentsThanFit_thenItIsRefusedAndTheClientStays()
+            throws Exception {
+        try (var node =
+                new ServerProcess(
+                        ServerProcess.Kind.DUNLIN,
+                        List.of(
+                                "-Xmx48m",
+                                "-XX:MaxDirectMemorySize=1g",
+                                "-XX:+ExitOnOutOfMemoryError"),
+                        dir,
+                        1000,
+                        "--cluster-enabled",
+                        "no")) {
+            TestNodes.await("it answers", 60, node::answers);
+            try (var c = new RawConnection(node.port())) {
+                c.call(
+                        "FUNCTION",
+                        "LOAD",
+                        "#!lua name=l\nredis.register_function('f', function() return 1 end)");
+                for (String[] call :
+                        new String[][] {{"EVAL", "return 1", "0"}, {"FCALL", "f", "0"}}) {
+                    String[] tooLong = Arrays.copyOf(call, 100);
+                    Arrays.fill(tooLong, call.length, tooLong.length, "x".repeat(500_000));
+
+                    assertThat(c.call(tooLong)).isEqualTo("-ERR not enough memory");
+                    assertThat(c.call(call)).isEqualTo(":1");
+                }
             }
         }
     }

@@ -14,6 +14,7 @@ import static dev.dunlin.node.command.Flag.READONLY;
 import static dev.dunlin.node.command.Flag.SKIP_MONITOR;
 import static dev.dunlin.node.command.Flag.STALE;
 import static dev.dunlin.node.command.Flag.WRITE;
+import static dev.dunlin.node.command.scripting.Scripting.guarded;
 
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
@@ -64,8 +65,8 @@ final class FunctionCommands {
             command("function|help",     2, FunctionCommands::help,  "scripting", LOADING, STALE),
             command("function|kill",     2, this::kill,              "scripting", NOSCRIPT, ALLOW_BUSY),
             command("function|list",    -2, this::list,              "scripting", NOSCRIPT),
-            command("function|load",    -3, this::load,              "scripting", WRITE, DENYOOM, NOSCRIPT),
-            command("function|restore", -3, this::restore,           "scripting", WRITE, DENYOOM, NOSCRIPT),
+            command("function|load",    -3, guarded(this::load),     "scripting", WRITE, DENYOOM, NOSCRIPT),
+            command("function|restore", -3, guarded(this::restore),  "scripting", WRITE, DENYOOM, NOSCRIPT),
             command("function|stats",    2, this::stats,             "scripting", NOSCRIPT, ALLOW_BUSY))));
     }
     // spotless:on
@@ -84,7 +85,7 @@ final class FunctionCommands {
     }
 
     private Handler call(boolean readOnly) {
-        return (ctx, args, reply) -> {
+        return guarded((ctx, args, reply) -> {
             ctx.monitors().showScript(ctx.client(), args, ctx.nowMs());
             Function function = registry(ctx).find(args.text(1));
             if (function == null) {
@@ -105,7 +106,7 @@ final class FunctionCommands {
                             readOnly,
                             Arrays.asList(args.copyAll()));
             scripting.runner(ctx).run(state, run, arguments, reply);
-        };
+        });
     }
 
     // Libraries

@@ -12,6 +12,7 @@ import static dev.dunlin.node.command.Flag.NO_MANDATORY_KEYS;
 import static dev.dunlin.node.command.Flag.READONLY;
 import static dev.dunlin.node.command.Flag.SKIP_MONITOR;
 import static dev.dunlin.node.command.Flag.STALE;
+import static dev.dunlin.node.command.scripting.Scripting.guarded;
 
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
@@ -68,7 +69,7 @@ public final class ScriptCommands {
             command("script|flush",  -2, this::flush,               "scripting", NOSCRIPT),
             command("script|help",    2, ScriptCommands::help,      "scripting", LOADING, STALE),
             command("script|kill",    2, this::kill,                "scripting", NOSCRIPT, ALLOW_BUSY),
-            command("script|load",    3, this::load,                "scripting", NOSCRIPT, STALE),
+            command("script|load",    3, guarded(this::load),       "scripting", NOSCRIPT, STALE),
             command("script|show",    3, this::show,                "scripting", NOSCRIPT))));
     }
     // spotless:on
@@ -83,7 +84,7 @@ public final class ScriptCommands {
     }
 
     private Handler eval(boolean bySha1, boolean readOnly) {
-        return (ctx, args, reply) -> {
+        return guarded((ctx, args, reply) -> {
             ctx.monitors().showScript(ctx.client(), args, ctx.nowMs());
             int firstArgument = 3 + keyCount(args);
             LuaState environment = state(ctx);
@@ -102,7 +103,7 @@ public final class ScriptCommands {
                             readOnly,
                             List.of());
             scripting.runner(ctx).run(environment, run, new Object[0], reply);
-        };
+        });
     }
 
     /// {@return how many keys the command names}

@@ -3,6 +3,11 @@ package dev.dunlin.node.command.scripting;
 
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.Handler;
+import dev.dunlin.node.lua.LuaError;
+import dev.dunlin.node.lua.Ops;
+import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +24,17 @@ public final class Scripting {
         List<Command> all = new ArrayList<>(new ScriptCommands(scripting).table());
         all.addAll(new FunctionCommands(scripting).table());
         return all;
+    }
+
+    /// {@return a handler that also answers errors of Lua outside a script, as when its arguments do not fit into the heap}
+    static Handler guarded(Handler handler) {
+        return (ctx, args, reply) -> {
+            try {
+                handler.run(ctx, args, reply);
+            } catch (LuaError e) {
+                throw new CommandException(RespError.ofBytes("ERR " + Ops.rawText(e.value())));
+            }
+        };
     }
 
     ScriptRunner runner(CommandContext ctx) {
