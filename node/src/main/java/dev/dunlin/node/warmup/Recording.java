@@ -49,7 +49,7 @@ public final class Recording {
     private Recording() {}
 
     public static void run() throws IOException {
-        try (var node = ScratchNode.start("--cluster-enabled", "yes");
+        try (var node = ScratchNode.start("--cluster-enabled", "yes", "--appendonly", "yes");
                 var client = node.connect()) {
             client.ask(
                     "CLUSTER ADDSLOTSRANGE 0 16383",
