@@ -95,6 +95,9 @@ public final class Commands {
     }
 
     private static List<Object> needed(List<Object> commands, String... args) {
+        if (args.length == 1 && List.of("--help", "-h").contains(args[0])) {
+            return commands.stream().map(Commands::outline).toList();
+        }
         for (Object command : commands) {
             String name = command.getClass().getAnnotation(Command.class).name();
             // A script for completion describes all commands.
@@ -105,6 +108,17 @@ public final class Commands {
             }
         }
         return commands;
+    }
+
+    /// {@return as much of a command as the list of all commands shows}
+    private static Object outline(Object command) {
+        Command declared = command.getClass().getAnnotation(Command.class);
+        var outline =
+                CommandLine.Model.CommandSpec.create()
+                        .name(declared.name())
+                        .aliases(declared.aliases());
+        outline.usageMessage().description(declared.description()).hidden(declared.hidden());
+        return outline;
     }
 
     /// Gives a command `--help`, and makes it list its options in the order in which they are declared.

@@ -93,7 +93,8 @@ final class WarmUpCommand implements Callable<Integer> {
                 new Session(
                         terminal, new Environment(directory, directory, Map.of("DUNLIN_DIR", ".")));
         for (String command : COMMANDS) {
-            int status = Commands.commandLine(session).execute(command.split(" ", -1));
+            String[] args = command.split(" ", -1);
+            int status = Commands.commandLine(session, args).execute(args);
             if (status != ExitCode.OK.status()) {
                 return status;
             }

@@ -48,6 +48,7 @@ class HelpTest {
 
         assertThat(result.status()).isEqualTo(ExitCode.USAGE.status());
         Golden.assertMatches("help.txt", result.out());
+        assertThat(new Cli(temp).run("--help").out()).isEqualTo(result.out());
     }
 
     @ParameterizedTest
