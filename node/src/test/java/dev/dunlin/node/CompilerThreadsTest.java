@@ -21,7 +21,7 @@ class CompilerThreadsTest {
     void givenNode_whenItServes_thenItsLoopGoesBeforeTheCompilers() throws IOException {
         try (var node = new ServerProcess(ServerProcess.Kind.DUNLIN, dir, 1000)) {
             TestNodes.await("it serves", 30, node::answers);
-            TestNodes.await("compilers give way", 10, () -> compilersAre(node, 10));
+            TestNodes.await("compilers give way", 10, () -> compilersAre(node, 3));
             assertThat(node.nicenessOf("node-")).isNotEmpty().allMatch(nice -> nice == 0);
         }
     }

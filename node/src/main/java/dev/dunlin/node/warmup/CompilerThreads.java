@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread: any.
 public final class CompilerThreads {
-    /// A compiler thread gets a tenth of the core while the loop is busy, and the whole core while the loop is idle.
-    private static final int NICENESS = 10;
+    /// A compiler thread gets a third of the core while the loop is busy. With a smaller share, clients wait longer, not less (ADR 15).
+    private static final int NICENESS = 3;
 
     private static final int PRIO_PROCESS = 0;
     private static final Path THREADS = Path.of("/proc/self/task");
