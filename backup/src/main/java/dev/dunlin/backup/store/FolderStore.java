@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.store;
 
+import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Trouble;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -15,6 +17,9 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.function.Predicate;
 
 /// A store in a folder. Only the owner and the group may read its files, because they hold all data.
@@ -72,6 +77,20 @@ public final class FolderStore implements Store {
         return new Upload() {
             private long unsynced;
 
+            // The disk takes what was written while more is read from the node.
+            private Future<Boolean> syncing = CompletableFuture.completedFuture(true);
+
+            private void beginSync() throws IOException {
+                Parallel.result(syncing);
+                var sync =
+                        new FutureTask<>(() -> {
+                            file.force(false);
+                            return true;
+                        });
+                Thread.ofPlatform().daemon().name("sync").start(sync);
+                syncing = sync;
+            }
+
             @Override
             public void write(byte[] bytes, int index, int count) throws IOException {
                 try {
@@ -80,9 +99,11 @@ public final class FolderStore implements Store {
                         unsynced += file.write(rest);
                     }
                     if (unsynced >= SYNC_BYTES) {
-                        file.force(false);
+                        beginSync();
                         unsynced = 0;
                     }
+                } catch (InterruptedIOException e) {
+                    throw e;
                 } catch (IOException e) {
                     throw new Trouble(
                             Trouble.Kind.FAILED,
@@ -93,6 +114,7 @@ public final class FolderStore implements Store {
 
             @Override
             public void commit() throws IOException {
+                Parallel.result(syncing);
                 file.force(true);
                 Files.move(unfinished, root.resolve(path));
                 for (Path changed : List.of(folder, root)) {
