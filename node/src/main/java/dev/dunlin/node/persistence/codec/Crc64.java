@@ -10,7 +10,8 @@ import java.nio.ByteOrder;
 /// The CRC-64 that ends every RDB file and DUMP payload (the "Jones" polynomial).
 ///
 /// Reflected in and out, no initial value, no final xor, so that `update` may be called piece by piece: the checksum of a
-/// concatenation is the checksum of the second part started from the first. Eight bytes are folded per step.
+/// concatenation is the checksum of the second part started from the first. Eight bytes are folded per step. Each step waits
+/// for the one before, so long inputs are summed in three lanes side by side, whose checksums are then joined.
 ///
 /// Thread: stateless.
 public final class Crc64 {
@@ -31,6 +32,12 @@ public final class Crc64 {
     /// Eight rows of 256: row k says what a byte does to the checksum when k more bytes follow it.
     private static final long[] TABLE = table();
 
+    private static final int LANE_BYTES = 4096;
+
+    /// What a checksum is multiplied by when a lane follows: the polynomial 1, continued over that many zeros.
+    private static final long LANE_FACTOR =
+            update(Long.MIN_VALUE, new byte[LANE_BYTES], 0, LANE_BYTES);
+
     private Crc64() {}
 
     private static long[] table() {
@@ -38,7 +45,7 @@ public final class Crc64 {
         for (int i = 0; i < ROW; i++) {
             long crc = i;
             for (int bit = 0; bit < 8; bit++) {
-                crc = (crc & 1) != 0 ? (crc >>> 1) ^ POLYNOMIAL_REFLECTED : crc >>> 1;
+                crc = shift(crc);
             }
             table[i] = crc;
         }
@@ -53,6 +60,16 @@ public final class Crc64 {
     public static long update(long crc, byte[] bytes, int offset, int count) {
         int index = offset;
         int end = offset + count;
+        for (; end - index >= 3 * LANE_BYTES; index += 3 * LANE_BYTES) {
+            long second = START;
+            long third = START;
+            for (int i = index; i < index + LANE_BYTES; i += 8) {
+                crc = fold(crc ^ (long) I64.get(bytes, i));
+                second = fold(second ^ (long) I64.get(bytes, i + LANE_BYTES));
+                third = fold(third ^ (long) I64.get(bytes, i + 2 * LANE_BYTES));
+            }
+            crc = join(join(crc, second), third);
+        }
         for (; index + 8 <= end; index += 8) {
             crc = fold(crc ^ (long) I64.get(bytes, index));
         }
@@ -66,6 +83,16 @@ public final class Crc64 {
     public static long update(long crc, long address, long bytes) {
         long at = address;
         long end = address + bytes;
+        for (; end - at >= 3 * LANE_BYTES; at += 3 * LANE_BYTES) {
+            long second = START;
+            long third = START;
+            for (int i = 0; i < LANE_BYTES; i += 8) {
+                crc = fold(crc ^ Memory.getLong(at + i));
+                second = fold(second ^ Memory.getLong(at + i + LANE_BYTES));
+                third = fold(third ^ Memory.getLong(at + i + 2 * LANE_BYTES));
+            }
+            crc = join(join(crc, second), third);
+        }
         for (; at + 8 <= end; at += 8) {
             crc = fold(crc ^ Memory.getLong(at));
         }
@@ -91,6 +118,20 @@ public final class Crc64 {
             done += piece;
         }
         return crc;
+    }
+
+    /// {@return the checksum `crc` continued over a lane whose own checksum is `lane`}
+    private static long join(long crc, long lane) {
+        long product = 0;
+        for (int bit = 0; bit < Long.SIZE; bit++) {
+            product = shift(product) ^ (crc & -((LANE_FACTOR >>> bit) & 1));
+        }
+        return product ^ lane;
+    }
+
+    /// {@return the checksum `crc` continued over one bit that is 0}
+    private static long shift(long crc) {
+        return (crc >>> 1) ^ (POLYNOMIAL_REFLECTED & -(crc & 1));
     }
 
     private static long fold(long x) {

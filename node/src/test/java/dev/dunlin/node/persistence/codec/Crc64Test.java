@@ -27,7 +27,7 @@ class Crc64Test {
         Seeds.forEach(
                 200,
                 random -> {
-                    byte[] bytes = new byte[random.nextInt(300)];
+                    byte[] bytes = new byte[random.nextInt(random.nextInt(3) == 0 ? 60_000 : 300)];
                     random.nextBytes(bytes);
                     long expected = bitByBit(bytes);
                     int split = random.nextInt(bytes.length + 1);
