@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// What the operating system reports about this process, read from `/proc`; zeros where that does not exist.
 ///
@@ -17,6 +18,7 @@ public final class ProcessStats {
     private static final long PAGE_BYTES = 4096;
 
     private static final String OPEN_FILES = "Max open files";
+    private static final Pattern SPACE = Pattern.compile("\\s+");
 
     // Positions in /proc/<pid>/stat, counted after the name in parentheses.
     private static final int USER_TICKS = 11;
@@ -44,7 +46,7 @@ public final class ProcessStats {
         return read(Path.of("/proc/self/limits"))
                 .lines()
                 .filter(line -> line.startsWith(OPEN_FILES))
-                .map(line -> line.substring(OPEN_FILES.length()).strip().split("\\s+", -1)[0])
+                .map(line -> SPACE.split(line.substring(OPEN_FILES.length()).strip(), -1)[0])
                 .filter(soft -> !soft.equals("unlimited"))
                 .mapToLong(Long::parseLong)
                 .findFirst()
@@ -88,7 +90,7 @@ public final class ProcessStats {
     }
 
     private static List<String> words(Path file) {
-        return List.of(read(file).strip().split("\\s+"));
+        return List.of(SPACE.split(read(file).strip()));
     }
 
     private static String read(Path file) {
