@@ -217,6 +217,12 @@ public final class SideBySide implements Callable<Integer> {
     private boolean quick;
 
     @Option(
+            names = "--overview",
+            description =
+                    "Fewer cells, at full length: SET and GET of 64 bytes, and other commands only with a pipeline of 16.")
+    private boolean overview;
+
+    @Option(
             names = "--tls",
             description =
                     "Measure commands over TLS 1.3. Leaves out the other tests; needs openssl.")
@@ -451,6 +457,9 @@ public final class SideBySide implements Callable<Integer> {
             }
         }
         if (pipelines.isEmpty() && clients.isEmpty() && valueBytes.isEmpty()) {
+            if (overview) {
+                return Grid.overview(commands, effort.keys());
+            }
             return quick ? Grid.quick(commands, effort.keys()) : Grid.full(commands, effort.keys());
         }
         return Grid.cross(

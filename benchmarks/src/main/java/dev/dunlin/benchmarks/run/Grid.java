@@ -38,7 +38,7 @@ public final class Grid {
         return sorted(cells);
     }
 
-    /// {@return the cells that the published tables have}
+    /// {@return all usual cells of each command}
     public static List<Workload> full(List<Command> commands, long keys) {
         List<Workload> cells =
                 new ArrayList<>(cross(commands, List.of(1, 16), List.of(50), List.of(3), keys));
@@ -52,6 +52,18 @@ public final class Grid {
     /// {@return one cell with and one without pipelining for each command}
     public static List<Workload> quick(List<Command> commands, long keys) {
         return cross(commands, List.of(1, 16), List.of(50), List.of(3), keys);
+    }
+
+    /// {@return SET and GET of 64 bytes with each length of pipeline, and one cell for each other command}
+    public static List<Workload> overview(List<Command> commands, long keys) {
+        List<Command> sized = only(commands, SIZED);
+        List<Command> others =
+                commands.stream().filter(command -> !SIZED.contains(command)).toList();
+        List<Workload> cells =
+                new ArrayList<>(cross(sized, List.of(1, 16, 64), List.of(50), List.of(64), keys));
+        cells.addAll(cross(sized, List.of(1), List.of(200), List.of(64), keys));
+        cells.addAll(cross(others, List.of(16), List.of(50), List.of(3), keys));
+        return sorted(cells);
     }
 
     private static List<Command> only(List<Command> commands, Set<Command> wanted) {
