@@ -3,6 +3,7 @@ package dev.dunlin.chaos.move;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.chaos.client.Outcome;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.HashSlot;
@@ -52,7 +53,10 @@ record Ends(Shard owner, Shard other) {
 
     private static long served(Shard shard, TrialData data) {
         return IntStream.range(0, TrialData.SLOTS)
-                .filter(slot -> shard.primary.attempt("EXISTS", data.list(slot)).isOk())
+                .mapToObj(slot -> shard.primary.attempt("EXISTS", data.list(slot)))
+                // A node that does not answer would take a minute for each slot.
+                .takeWhile(outcome -> !(outcome instanceof Outcome.Info))
+                .filter(Outcome::isOk)
                 .count();
     }
 

@@ -217,6 +217,7 @@ public final class ClusterEngine {
     private void resumed() {
         if (core.outbox.muted()) {
             core.outbox.mute(false);
+            failures.askAgain();
             core.info("data loop turns again");
         }
         lease.restart();
@@ -249,7 +250,7 @@ public final class ClusterEngine {
     /// Does what every step ends with: the election, the cluster state, the lease, and the save and the view if they are due.
     private List<Effect> settle() {
         election.step();
-        state.evaluateIfNeeded();
+        state.evaluateIfNeeded(lease.isAwaited());
         lease.settle();
         core.outbox.saveWhatIsDue(core.nowMs);
         Effect.Persist persist =

@@ -33,19 +33,21 @@ final class ClusterState {
         return health;
     }
 
-    /// Works the state out again if something changed, and in every step while it is `fail`.
-    void evaluateIfNeeded() {
-        if (core.stateStale || !health.ok()) {
+    /// Works the state out again if something changed, and in every step while it is `fail` or clients wait for the lease.
+    void evaluateIfNeeded(boolean leaseAwaited) {
+        if (core.stateStale || !health.ok() || leaseAwaited) {
             core.stateStale = false;
-            evaluate();
+            evaluate(leaseAwaited);
         }
     }
 
-    private void evaluate() {
+    private void evaluate(boolean leaseAwaited) {
         ClusterHealth counted = count();
         int reachable = 0;
         for (Node node : core.table.nodes()) {
-            if (node.isVoter() && !node.has(NodeFlags.PFAIL | NodeFlags.FAIL)) {
+            if (node.isVoter()
+                    && !node.has(NodeFlags.PFAIL | NodeFlags.FAIL)
+                    && !(leaseAwaited && ignoresUs(node))) {
                 reachable++;
             }
         }
@@ -74,6 +76,13 @@ final class ClusterState {
                         counted.slotsPfail(),
                         counted.slotsFail(),
                         counted.size()));
+    }
+
+    /// A node that can connect to us, but not we to it, is never suspected. Clients must not wait for its answer for ever.
+    private boolean ignoresUs(Node node) {
+        return !node.isMyself()
+                && node.pingSentMs != 0
+                && core.nowMs - node.pingSentMs > 2 * core.config.nodeTimeoutMs();
     }
 
     private long rejoinDelayMs() {

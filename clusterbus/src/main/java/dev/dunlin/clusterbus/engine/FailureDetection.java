@@ -75,6 +75,17 @@ final class FailureDetection {
         }
     }
 
+    /// We have ignored all messages for a while, and perhaps the answers that we still wait for. New links begin with new pings.
+    void askAgain() {
+        for (Node node : core.table.nodes()) {
+            if (node.outbound != null
+                    && (node.pingSentMs != 0 || !node.outbound.pingsInFlight.isEmpty())) {
+                links.dropOutbound(node);
+            }
+            node.pingSentMs = 0;
+        }
+    }
+
     private void pingRandomNode() {
         if (core.nowMs - lastRandomPingMs < RANDOM_PING_INTERVAL_MS) {
             return;
@@ -105,9 +116,14 @@ final class FailureDetection {
                 && node.pingSentMs != 0
                 && core.nowMs - link.createdMs > core.config.nodeTimeoutMs()
                 && core.nowMs - node.pingSentMs > halfMs
-                && core.nowMs - node.dataReceivedMs > halfMs) {
+                && (core.nowMs - node.dataReceivedMs > halfMs || needsAnswerOf(node))) {
             links.dropOutbound(node);
         }
+    }
+
+    /// What a node sends on its own link shows that it is alive, but only an answer on ours confirms our lease.
+    private boolean needsAnswerOf(Node node) {
+        return lease.isAwaited() && node.isVoter();
     }
 
     private boolean pingIsDue(Node node) {

@@ -63,6 +63,11 @@ final class WriteLease {
         return held;
     }
 
+    /// {@return whether this is a primary whose clients wait for the answers of others}
+    boolean isAwaited() {
+        return !held && core.myself().isPrimary() && !core.outbox.muted();
+    }
+
     /// Call this first in every step: the event may already belong to a time after the lapse.
     void observeTime() {
         if (held && !view.validAt(core.nowMs)) {

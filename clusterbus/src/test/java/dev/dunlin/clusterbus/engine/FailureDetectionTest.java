@@ -7,6 +7,7 @@ import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.MessageFlags;
 import dev.dunlin.clusterbus.wire.Pong;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -285,5 +286,62 @@ class FailureDetectionTest {
         harness.step(new Event.HostResumed(harness.nowMs));
         harness.runFor(300);
         assertThat(harness.engine.view().lease().validAt(harness.nowMs)).isTrue();
+    }
+
+    /// The other primaries go on sending their own pings.
+    private void talkFor(long ms) {
+        for (long passedMs = 0; passedMs < ms; passedMs += 50) {
+            harness.pings(2);
+            harness.pings(3);
+            harness.runFor(50);
+        }
+    }
+
+    private void votersAnswer(boolean yes) {
+        harness.peer(2).silent = !yes;
+        harness.peer(3).silent = !yes;
+    }
+
+    @Test
+    void givenAnswersThatComeDuringAStall_whenItEnds_thenTheNodeAsksAgainAndServes() {
+        votersAnswer(false);
+        harness.runFor(150);
+        votersAnswer(true);
+        harness.step(new Event.HostStalled(harness.nowMs));
+        for (var peer : List.of(harness.peer(2), harness.peer(3))) {
+            harness.step(
+                    new Event.Received(
+                            Objects.requireNonNull(peer.outbound), peer.pong(), harness.nowMs));
+        }
+        talkFor(3 * NODE_TIMEOUT_MS);
+
+        harness.step(new Event.HostResumed(harness.nowMs));
+        talkFor(100);
+
+        assertThat(harness.engine.view().lease().validAt(harness.nowMs)).isTrue();
+        assertThat(harness.engine.view().health().ok()).isTrue();
+    }
+
+    @Test
+    void givenOurPingsAreLostButTheirsArrive_whenTheLeaseLapses_thenNewLinksBringItBack() {
+        votersAnswer(false);
+        talkFor(150);
+        votersAnswer(true);
+
+        talkFor(NODE_TIMEOUT_MS);
+
+        assertThat(harness.engine.view().lease().validAt(harness.nowMs)).isTrue();
+    }
+
+    @Test
+    void givenVotersThatTalkButCannotBeReached_whenThatLasts_thenClientsAreRefusedInsteadOfHeld() {
+        votersAnswer(false);
+
+        talkFor(2 * NODE_TIMEOUT_MS + 200);
+        assertThat(harness.engine.view().health().ok()).isFalse();
+
+        harness.wake(2);
+        talkFor(NODE_TIMEOUT_MS + 200);
+        assertThat(harness.engine.view().health().ok()).isTrue();
     }
 }

@@ -497,6 +497,17 @@ public final class SimNode {
     }
 
     void thaw() {
+        if (frozen && pending.size() % 2 == 1) {
+            // The bus wakes up before the data loop, and takes that for stalled.
+            pending.addFirst(new Event.HostStalled(nowMs()));
+            pending.add(new Event.HostResumed(nowMs()));
+            for (LinkId link : List.copyOf(connections.keySet())) {
+                if (link.inbound()) {
+                    cluster.network.disconnect(this, link);
+                    pending.add(new Event.LinkClosed(link, false, nowMs()));
+                }
+            }
+        }
         frozen = false;
         scheduleDrain();
     }
