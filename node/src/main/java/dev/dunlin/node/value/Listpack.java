@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value;
 
-import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.node.offheap.Memory;
 import java.util.function.IntPredicate;
 
@@ -12,43 +11,17 @@ import java.util.function.IntPredicate;
 /// | u32 bytes | u16 count   | element | back length | element | back length ... | ff |
 /// ```
 ///
-/// A `count` of 65535 means that the elements have to be counted. Elements ([ListpackEncoding]) are identified by their offset
-/// from the start of the blob, so that the offset stays valid when the whole blob moves. After a change, only the offsets before
-/// it are still valid.
-///
 /// Nothing here allocates, neither native memory nor objects. To make a change, ask how many bytes it will need
 /// (`bytesAfter...`), give the blob that much room wherever its owner keeps it, then apply it. A blob from outside must have
 /// passed [ListpackCheck#deep] before anything else here touches it; bounds are not checked again.
 ///
 /// Thread: the one that owns the memory.
-public final class Listpack {
+public final class Listpack extends PackFrame {
     /// The largest size of a listpack, as in Redis. Callers ask for the size of a change beforehand, and keep the blob below
     /// this.
     public static final long BYTES_MAX = 1L << 30;
 
-    /// Bytes of a listpack without elements.
-    public static final int EMPTY_BYTES = 7;
-
-    /// What a search returns when there is no such element.
-    public static final int NOT_FOUND = -1;
-
-    static final int COUNT_OFFSET = 4;
-    static final int HEADER_BYTES = 6;
-    static final int COUNT_UNKNOWN = 0xffff;
-
     private Listpack() {}
-
-    /// Makes the [#EMPTY_BYTES] bytes at `listpack` an empty listpack.
-    public static void writeEmpty(long listpack) {
-        Memory.putInt(listpack, EMPTY_BYTES);
-        Memory.putShort(listpack + COUNT_OFFSET, (short) 0);
-        Memory.putByte(listpack + HEADER_BYTES, (byte) ListpackEncoding.END);
-    }
-
-    /// {@return the size of the whole blob}
-    public static int bytes(long listpack) {
-        return Memory.getInt(listpack);
-    }
 
     /// {@return how many elements there are; walks the blob when there are 65535 or more}
     public static int count(long listpack) {
@@ -61,21 +34,6 @@ public final class Listpack {
             count++;
         }
         return count;
-    }
-
-    /// {@return the first element, or the end when there is none}
-    public static int first(long listpack) {
-        return HEADER_BYTES;
-    }
-
-    /// {@return whether `entry` is the place after the last element}
-    public static boolean isEnd(long listpack, int entry) {
-        return (Memory.getByte(listpack + entry) & 0xff) == ListpackEncoding.END;
-    }
-
-    /// {@return the place after the last element, where [#insert] appends}
-    public static int end(long listpack) {
-        return bytes(listpack) - 1;
     }
 
     /// {@return the element after `entry`, or the end when there is none}
@@ -109,50 +67,6 @@ public final class Listpack {
             entry = previous(listpack, entry);
         }
         return entry;
-    }
-
-    /// {@return whether the element is stored as an integer; otherwise it is a string}
-    public static boolean isInteger(long listpack, int entry) {
-        return !ListpackEncoding.isString(lead(listpack + entry));
-    }
-
-    /// {@return the value of an element that is an integer}
-    public static long integer(long listpack, int entry) {
-        return ListpackEncoding.integer(listpack + entry, lead(listpack + entry));
-    }
-
-    /// {@return the address of a string element's bytes}
-    public static long stringAddress(long listpack, int entry) {
-        return listpack + entry + ListpackEncoding.headerBytes(lead(listpack + entry));
-    }
-
-    /// {@return the size of an element that is a string}
-    public static int stringBytes(long listpack, int entry) {
-        int lead = lead(listpack + entry);
-        return (int) ListpackEncoding.encodedBytes(listpack + entry, lead)
-                - ListpackEncoding.headerBytes(lead);
-    }
-
-    /// {@return the size of an element as text, whichever way it is stored}
-    public static int textBytes(long listpack, int entry) {
-        return isInteger(listpack, entry)
-                ? IntegerText.textBytes(integer(listpack, entry))
-                : stringBytes(listpack, entry);
-    }
-
-    /// Copies an element as text into `target` and returns its size.
-    public static int copyText(long listpack, int entry, byte[] target, int index) {
-        if (isInteger(listpack, entry)) {
-            return IntegerText.write(integer(listpack, entry), target, index);
-        }
-        int bytes = stringBytes(listpack, entry);
-        Memory.copyOut(stringAddress(listpack, entry), target, index, bytes);
-        return bytes;
-    }
-
-    /// {@return whether the element has the same text as `wanted`}
-    public static boolean matches(long listpack, int entry, ListpackElement wanted) {
-        return entryMatches(listpack + entry, lead(listpack + entry), wanted);
     }
 
     /// Compares every element.
@@ -313,17 +227,6 @@ public final class Listpack {
         Memory.putShort(target + COUNT_OFFSET, (short) Math.min(count(target), COUNT_UNKNOWN));
     }
 
-    /// Updates the header after elements were written after the last one. The blob must have room for the end mark too.
-    ///
-    /// @param end the address after the last of them
-    static void endAt(long listpack, long end, int elements) {
-        Memory.putByte(end, (byte) ListpackEncoding.END);
-        Memory.putInt(listpack, (int) (end + 1 - listpack));
-        int stated = Memory.getShort(listpack + COUNT_OFFSET) & 0xffff;
-        Memory.putShort(
-                listpack + COUNT_OFFSET, (short) Math.min(COUNT_UNKNOWN, (long) stated + elements));
-    }
-
     /// Writes a copy with `element` added after each group of `group` elements. `target` must have room for it.
     static void weave(long source, int group, ListpackElement element, long target) {
         int from = HEADER_BYTES;
@@ -349,43 +252,6 @@ public final class Listpack {
             to = next(listpack, to);
         }
         return to;
-    }
-
-    /// Gives the `oldBytes` at `offset` a size of `newBytes`: moves what follows, and updates the header.
-    private static void splice(long listpack, int offset, int oldBytes, int newBytes) {
-        int bytes = bytes(listpack);
-        long bytesAfter = (long) bytes - oldBytes + newBytes;
-        if (bytesAfter > BYTES_MAX) {
-            throw Invariant.broken("a listpack of " + bytesAfter + " bytes");
-        }
-        int tail = offset + oldBytes;
-        Memory.copy(listpack + tail, listpack + offset + newBytes, bytes - tail);
-        Memory.putInt(listpack, (int) bytesAfter);
-    }
-
-    /// Changes add one element or remove any number, so that the count can reach "unknown" but never pass it. Once unknown, it
-    /// stays unknown.
-    private static void addToCount(long listpack, int change) {
-        int stated = Memory.getShort(listpack + COUNT_OFFSET) & 0xffff;
-        if (stated != COUNT_UNKNOWN) {
-            Memory.putShort(listpack + COUNT_OFFSET, (short) (stated + change));
-        }
-    }
-
-    private static boolean entryMatches(long entry, int lead, ListpackElement wanted) {
-        if ((lead & 0xc0) == 0x80) {
-            return wanted.textEquals(entry + 1, lead & 0x3f);
-        }
-        if (ListpackEncoding.isString(lead)) {
-            int header = ListpackEncoding.headerBytes(lead);
-            return wanted.textEquals(
-                    entry + header, (int) ListpackEncoding.encodedBytes(entry, lead) - header);
-        }
-        return wanted.isInteger() && ListpackEncoding.integer(entry, lead) == wanted.integer();
-    }
-
-    private static int lead(long entry) {
-        return Memory.getByte(entry) & 0xff;
     }
 
     private static int entryBytes(long entry) {
