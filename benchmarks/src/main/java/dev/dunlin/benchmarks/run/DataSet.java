@@ -16,8 +16,8 @@ public enum DataSet {
     LIST(Command.FILL_LRANGE, 1, true, 3),
     /// One sorted set of members of 16 bytes, each with a score of its own.
     SORTED_SET(Command.ZADD, 1, true, 16 + 8),
-    /// One stream of entries with one field of 5 and a value of 3 bytes.
-    STREAM(Command.FILL_STREAM, 1, true, 5 + 3);
+    /// One stream of entries with a value of 3 bytes. The name of the field does not count, because no server stores it with each entry.
+    STREAM(Command.FILL_STREAM, 1, true, 3);
 
     private final Command loader;
     private final int requestsPerItem;

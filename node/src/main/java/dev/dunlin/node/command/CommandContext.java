@@ -126,9 +126,10 @@ public final class CommandContext {
 
     /// {@return an encoder for values that are sent to clients and other nodes}
     RdbEncoder encoder() {
+        boolean compress = services().settings().get(Directives.RDB_COMPRESSION);
         RdbEncoder ready = encoder;
-        if (ready == null) {
-            ready = new RdbEncoder(true);
+        if (ready == null || ready.compresses() != compress) {
+            ready = new RdbEncoder(compress);
             encoder = ready;
         }
         return ready;

@@ -8,7 +8,7 @@ import dev.dunlin.node.offheap.Memory;
 ///
 /// ```
 ///         0             8          12
-/// small   | i64 due     | position | listpack: field, value, time, field, value, time ...
+/// small   | i64 due     | position | pack: field, value, time, field, value, time ...
 ///
 ///         0             4          8             16         20
 /// large   | u32 table   | u32 heap | i64 due     | position |
@@ -22,7 +22,7 @@ import dev.dunlin.node.offheap.Memory;
 ///
 /// Thread: stateless; entries belong to the node's loop.
 public final class TimedHash {
-    /// Bytes before the listpack of a small hash.
+    /// Bytes before the pack of a small hash.
     public static final int SMALL_HEADER_BYTES = 12;
 
     /// Bytes of a large hash's value.

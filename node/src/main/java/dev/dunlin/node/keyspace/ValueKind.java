@@ -15,7 +15,7 @@ public final class ValueKind {
     /// A string that was changed in place; always reported as `raw`.
     public static final int STRING_RAW = 1;
 
-    /// A hash whose fields and values are one listpack, the entry's value.
+    /// A hash whose fields and values are one pack, the entry's value.
     public static final int HASH_LISTPACK = 2;
 
     /// A hash with a table of its own: the entry's value is the reference of its root.
@@ -30,7 +30,7 @@ public final class ValueKind {
     /// A set of integers, the entry's value.
     public static final int SET_INTSET = 6;
 
-    /// A set whose members are one listpack, the entry's value.
+    /// A set whose members are one pack, the entry's value.
     public static final int SET_LISTPACK = 7;
 
     /// A set with a table of its own.

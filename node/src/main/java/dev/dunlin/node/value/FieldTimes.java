@@ -19,7 +19,7 @@ import dev.dunlin.node.offheap.Memory;
 ///
 /// Thread: owned by the node's loop.
 final class FieldTimes {
-    /// Elements that belong together in the listpack of a small hash: field, value, time.
+    /// Elements that belong together in the pack of a small hash: field, value, time.
     static final int GROUP = 3;
 
     private final HashIndex index;
@@ -35,29 +35,29 @@ final class FieldTimes {
         this.tables = tables;
     }
 
-    /// {@return the listpack element for a field that does not expire}
+    /// {@return the pack element for a field that does not expire}
     ListpackElement none() {
         return none;
     }
 
     /// {@return bytes of a small hash's value once its fields may expire}
-    long smallBytes(long listpack) {
-        long pairs = Listpack.count(listpack) / 2;
-        return TimedHash.SMALL_HEADER_BYTES + Listpack.bytes(listpack) + pairs * none.entryBytes();
+    long smallBytes(long pack) {
+        long pairs = Pack.count(pack) / 2;
+        return TimedHash.SMALL_HEADER_BYTES + Pack.bytes(pack) + pairs * none.encodedBytes();
     }
 
     /// Adds times to the fields of a small hash.
     ///
     /// @return the entry's reference, which may have changed
     int beginSmall(Database database, int slot, int ref, long keyHash) {
-        long listpack = Entry.value(allocator.address(ref));
-        int bytes = Listpack.bytes(listpack);
-        int timedBytes = (int) smallBytes(listpack);
+        long pack = Entry.value(allocator.address(ref));
+        int bytes = Pack.bytes(pack);
+        int timedBytes = (int) smallBytes(pack);
         int copy = allocator.allocate(bytes);
-        Memory.copy(listpack, allocator.address(copy), bytes);
+        Memory.copy(pack, allocator.address(copy), bytes);
         int timed = database.resizeValue(slot, ref, keyHash, timedBytes);
         long entry = allocator.address(timed);
-        Listpack.weave(
+        Pack.weave(
                 allocator.address(copy),
                 2,
                 none,
@@ -160,16 +160,16 @@ final class FieldTimes {
                     ? TimedHash.NEVER
                     : Entry.expireAtMs(allocator.address(first));
         }
-        long listpack = Entry.value(entry) + TimedHash.SMALL_HEADER_BYTES;
+        long pack = Entry.value(entry) + TimedHash.SMALL_HEADER_BYTES;
         long due = TimedHash.NEVER;
-        int at = Listpack.first(listpack);
-        while (!Listpack.isEnd(listpack, at)) {
-            int time = Listpack.next(listpack, Listpack.next(listpack, at));
-            long timeMs = Listpack.integer(listpack, time);
+        int at = Pack.first(pack);
+        while (!Pack.isEnd(pack, at)) {
+            int time = Pack.next(pack, Pack.next(pack, at));
+            long timeMs = Pack.integer(pack, time);
             if (timeMs != HashValue.NO_TIME) {
                 due = Math.min(due, timeMs);
             }
-            at = Listpack.next(listpack, time);
+            at = Pack.next(pack, time);
         }
         return due;
     }

@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 /// A hash in the keyspace, in any of its layouts.
 ///
 /// ```
-/// small   entry | ... | key | listpack: field, value, field, value ...           in the order of insertion
+/// small   entry | ... | key | pack: field, value, field, value ...               in the order of insertion
 /// large   entry | ... | key | u32 root -> table of entries: field -> value       in no order
 /// ```
 ///
@@ -54,7 +54,7 @@ public final class HashValue extends OpenValue<HashValue> {
     private final ListpackElement fieldElement = new ListpackElement();
     private final ListpackElement valueElement = new ListpackElement();
 
-    /// Where integers of a listpack are written out as text.
+    /// Where integers of a pack are written out as text.
     private final long fieldDigits;
 
     private final long valueDigits;
@@ -69,7 +69,7 @@ public final class HashValue extends OpenValue<HashValue> {
     private int valueBytes;
     private long timeMs;
 
-    /// Identifies the pair that is shown: the offset of its field in the listpack, or the element in the table.
+    /// Identifies the pair that is shown: the offset of its field in the pack, or the element in the table.
     private int place;
 
     /// Fields that expire before this are hidden.
@@ -128,7 +128,7 @@ public final class HashValue extends OpenValue<HashValue> {
         return times.heapOf(root);
     }
 
-    /// {@return whether it is one listpack}
+    /// {@return whether it is one pack}
     public boolean isPacked() {
         int kind = kind();
         return kind == ValueKind.HASH_LISTPACK || kind == ValueKind.HASH_LISTPACK_TIMED;
@@ -139,14 +139,14 @@ public final class HashValue extends OpenValue<HashValue> {
         return TimedHash.is(kind());
     }
 
-    /// {@return the address of the listpack; only for a small one}
-    public long listpack() {
+    /// {@return the address of the pack; only for a small one}
+    private long pack() {
         return value() + headerBytes();
     }
 
     /// {@return how many fields there are, hidden ones included}
     public int count() {
-        return isPacked() ? Listpack.count(listpack()) / group() : index.size(root());
+        return isPacked() ? Pack.count(pack()) / group() : index.size(root());
     }
 
     /// {@return how many fields are visible; walks through all of them when some are hidden}
@@ -167,7 +167,7 @@ public final class HashValue extends OpenValue<HashValue> {
         return time != NO_TIME && time < seenAtMs;
     }
 
-    /// {@return how many elements of the listpack belong to each field, including the field itself}
+    /// {@return how many elements of the pack belong to each field, including the field itself}
     private int group() {
         return isTimed() ? FieldTimes.GROUP : 2;
     }
@@ -206,19 +206,16 @@ public final class HashValue extends OpenValue<HashValue> {
     /// @return whether it is there
     public boolean find(long field, int bytes) {
         if (isPacked()) {
-            long listpack = listpack();
-            int at = Listpack.findField(listpack, fieldElement.ofMemory(field, bytes), group() - 1);
-            if (at == Listpack.NOT_FOUND) {
+            long pack = pack();
+            int at = Pack.find(pack, fieldElement.ofMemory(field, bytes), group());
+            if (at == Pack.NOT_FOUND) {
                 return false;
             }
             fieldAddress = field;
             fieldBytes = bytes;
-            int value = Listpack.next(listpack, at);
-            showValue(listpack, value);
-            timeMs =
-                    isTimed()
-                            ? Listpack.integer(listpack, Listpack.next(listpack, value))
-                            : NO_TIME;
+            int value = Pack.next(pack, at);
+            showValue(pack, value);
+            timeMs = isTimed() ? Pack.integer(pack, Pack.next(pack, value)) : NO_TIME;
             return !isHidden(timeMs);
         }
         int pair = index.find(root(), field, bytes, index.hash(field, bytes));
@@ -232,11 +229,11 @@ public final class HashValue extends OpenValue<HashValue> {
     /// Shows all pairs, one after the other; the visitor must not change the hash.
     public void forEach(PairVisitor to) {
         if (isPacked()) {
-            long listpack = listpack();
+            long pack = pack();
             boolean timed = isTimed();
-            int at = Listpack.first(listpack);
-            while (!Listpack.isEnd(listpack, at)) {
-                at = showPair(listpack, at, timed);
+            int at = Pack.first(pack);
+            while (!Pack.isEnd(pack, at)) {
+                at = showPair(pack, at, timed);
                 if (!isHidden(timeMs)) {
                     to.visit(this);
                 }
@@ -266,9 +263,9 @@ public final class HashValue extends OpenValue<HashValue> {
     public boolean random(RandomGenerator random) {
         for (int i = 0; i < RANDOM_TRIES; i++) {
             if (isPacked()) {
-                long listpack = listpack();
-                int at = Listpack.at(listpack, (long) group() * random.nextInt(count()));
-                showPair(listpack, at, isTimed());
+                long pack = pack();
+                int at = Pack.at(pack, group() * random.nextInt(count()));
+                showPair(pack, at, isTimed());
             } else {
                 showEntry(index.random(root(), random));
             }
@@ -288,7 +285,7 @@ public final class HashValue extends OpenValue<HashValue> {
             }
         });
         if (isPacked()) {
-            showPair(listpack(), drawn[0], isTimed());
+            showPair(pack(), drawn[0], isTimed());
         } else {
             showEntry(drawn[0]);
         }
@@ -370,11 +367,11 @@ public final class HashValue extends OpenValue<HashValue> {
             beginTimes();
         }
         if (isPacked()) {
-            long listpack = listpack();
-            int at = Listpack.findField(listpack, fieldElement.ofMemory(field, bytes), 2);
-            int time = Listpack.next(listpack, Listpack.next(listpack, at));
-            long grown = Listpack.bytesAfterReplace(listpack, time, valueElement.ofInteger(atMs));
-            if (grown <= Listpack.BYTES_MAX) {
+            long pack = pack();
+            int at = Pack.find(pack, fieldElement.ofMemory(field, bytes), FieldTimes.GROUP);
+            int time = Pack.next(pack, Pack.next(pack, at));
+            long grown = Pack.bytesAfterReplace(pack, time, valueElement.ofInteger(atMs));
+            if (grown <= Pack.BYTES_MAX) {
                 replacePacked(time, valueElement);
                 fileDue();
                 return;
@@ -405,13 +402,13 @@ public final class HashValue extends OpenValue<HashValue> {
     public boolean remove(long field, int bytes) {
         if (isPacked()) {
             int group = group();
-            int at = Listpack.findField(listpack(), fieldElement.ofMemory(field, bytes), group - 1);
-            if (at == Listpack.NOT_FOUND || isHidden(timeAt(at))) {
+            int at = Pack.find(pack(), fieldElement.ofMemory(field, bytes), group);
+            if (at == Pack.NOT_FOUND || isHidden(timeAt(at))) {
                 return false;
             }
             database.beforeChange(ref);
-            Listpack.delete(listpack(), at, group);
-            resizePacked(Listpack.bytes(listpack()));
+            Pack.delete(pack(), at, group);
+            resizePacked(Pack.bytes(pack()));
             fileDue();
             return true;
         }
@@ -458,14 +455,14 @@ public final class HashValue extends OpenValue<HashValue> {
     }
 
     private void removePackedExpired(long nowMs, Consumer<byte[]> gone) {
-        long listpack = listpack();
+        long pack = pack();
         var step = new int[1];
         var kept = new boolean[1];
-        Listpack.retain(
-                listpack,
+        Pack.retain(
+                pack,
                 at -> {
                     if (step[0]++ % FieldTimes.GROUP == 0) {
-                        showPair(listpack, at, true);
+                        showPair(pack, at, true);
                         kept[0] = timeMs == NO_TIME || timeMs >= nowMs;
                         if (!kept[0]) {
                             gone.accept(shownField());
@@ -473,7 +470,7 @@ public final class HashValue extends OpenValue<HashValue> {
                     }
                     return kept[0];
                 });
-        resizePacked(Listpack.bytes(listpack()));
+        resizePacked(Pack.bytes(pack()));
     }
 
     private byte[] shownField() {
@@ -493,30 +490,29 @@ public final class HashValue extends OpenValue<HashValue> {
             return putInTable(keepTime);
         }
         boolean timed = isTimed();
-        long listpack = listpack();
-        int at = Listpack.findField(listpack, fieldElement, group() - 1);
-        boolean created = at == Listpack.NOT_FOUND;
+        long pack = pack();
+        int at = Pack.find(pack, fieldElement, group());
+        boolean created = at == Pack.NOT_FOUND;
         long bytes =
                 created
-                        ? Listpack.bytesAfterInsert(listpack, fieldElement)
-                                + valueElement.entryBytes()
-                                + (timed ? times.none().entryBytes() : 0)
-                        : Listpack.bytesAfterReplace(
-                                listpack, Listpack.next(listpack, at), valueElement);
-        if (count() + (created ? 1 : 0) > packedPairsMax || bytes > Listpack.BYTES_MAX) {
+                        ? Pack.bytesAfterAppend(pack, fieldElement)
+                                + valueElement.encodedBytes()
+                                + (timed ? times.none().encodedBytes() : 0)
+                        : Pack.bytesAfterReplace(pack, Pack.next(pack, at), valueElement);
+        if (count() + (created ? 1 : 0) > packedPairsMax || bytes > Pack.BYTES_MAX) {
             convertToTable();
             return putInTable(keepTime);
         }
         if (created) {
             resizePacked((int) bytes);
-            Listpack.append(listpack(), fieldElement);
-            Listpack.append(listpack(), valueElement);
+            Pack.append(pack(), fieldElement);
+            Pack.append(pack(), valueElement);
             if (timed) {
-                Listpack.append(listpack(), times.none());
+                Pack.append(pack(), times.none());
             }
             return true;
         }
-        replacePacked(Listpack.next(listpack, at), valueElement);
+        replacePacked(Pack.next(pack, at), valueElement);
         return timed && endPackedTime(at, keepTime);
     }
 
@@ -527,8 +523,8 @@ public final class HashValue extends OpenValue<HashValue> {
         long old = timeAt(field);
         boolean hidden = isHidden(old);
         if (old != NO_TIME && (hidden || !keepTime)) {
-            long listpack = listpack();
-            int time = Listpack.next(listpack, Listpack.next(listpack, field));
+            long pack = pack();
+            int time = Pack.next(pack, Pack.next(pack, field));
             replacePacked(time, times.none());
             fileDue();
         }
@@ -536,15 +532,15 @@ public final class HashValue extends OpenValue<HashValue> {
     }
 
     private void replacePacked(int at, ListpackElement element) {
-        long listpack = listpack();
-        int bytes = (int) Listpack.bytesAfterReplace(listpack, at, element);
-        boolean grows = bytes > Listpack.bytes(listpack);
+        long pack = pack();
+        int bytes = (int) Pack.bytesAfterReplace(pack, at, element);
+        boolean grows = bytes > Pack.bytes(pack);
         if (grows) {
             resizePacked(bytes);
         } else {
             database.beforeChange(ref);
         }
-        Listpack.replace(listpack(), at, element);
+        Pack.replace(pack(), at, element);
         if (!grows) {
             resizePacked(bytes);
         }
@@ -670,7 +666,7 @@ public final class HashValue extends OpenValue<HashValue> {
 
     private void beginTimes() {
         database.beforeChange(ref);
-        if (isPacked() && times.smallBytes(listpack()) > Listpack.BYTES_MAX) {
+        if (isPacked() && times.smallBytes(pack()) > Pack.BYTES_MAX) {
             convertToTable();
         }
         ref =
@@ -693,8 +689,8 @@ public final class HashValue extends OpenValue<HashValue> {
         if (!isTimed()) {
             return NO_TIME;
         }
-        long listpack = listpack();
-        return Listpack.integer(listpack, Listpack.next(listpack, Listpack.next(listpack, field)));
+        long pack = pack();
+        return Pack.integer(pack, Pack.next(pack, Pack.next(pack, field)));
     }
 
     private long timeOf(int pair) {
@@ -724,33 +720,33 @@ public final class HashValue extends OpenValue<HashValue> {
     }
 
     /// {@return the field after the pair that is now shown}
-    private int showPair(long listpack, int field, boolean timed) {
+    private int showPair(long pack, int field, boolean timed) {
         place = field;
-        if (Listpack.isInteger(listpack, field)) {
+        if (Pack.isInteger(pack, field)) {
             fieldAddress = fieldDigits;
-            fieldBytes = writeDigits(fieldDigits, Listpack.integer(listpack, field));
+            fieldBytes = writeDigits(fieldDigits, Pack.integer(pack, field));
         } else {
-            fieldAddress = Listpack.stringAddress(listpack, field);
-            fieldBytes = Listpack.stringBytes(listpack, field);
+            fieldAddress = Pack.stringAddress(pack, field);
+            fieldBytes = Pack.stringBytes(pack, field);
         }
-        int value = Listpack.next(listpack, field);
-        showValue(listpack, value);
-        int next = Listpack.next(listpack, value);
+        int value = Pack.next(pack, field);
+        showValue(pack, value);
+        int next = Pack.next(pack, value);
         if (!timed) {
             timeMs = NO_TIME;
             return next;
         }
-        timeMs = Listpack.integer(listpack, next);
-        return Listpack.next(listpack, next);
+        timeMs = Pack.integer(pack, next);
+        return Pack.next(pack, next);
     }
 
-    private void showValue(long listpack, int value) {
-        if (Listpack.isInteger(listpack, value)) {
+    private void showValue(long pack, int value) {
+        if (Pack.isInteger(pack, value)) {
             valueAddress = valueDigits;
-            valueBytes = writeDigits(valueDigits, Listpack.integer(listpack, value));
+            valueBytes = writeDigits(valueDigits, Pack.integer(pack, value));
         } else {
-            valueAddress = Listpack.stringAddress(listpack, value);
-            valueBytes = Listpack.stringBytes(listpack, value);
+            valueAddress = Pack.stringAddress(pack, value);
+            valueBytes = Pack.stringBytes(pack, value);
         }
     }
 

@@ -2,7 +2,6 @@
 package dev.dunlin.node.value;
 
 import dev.dunlin.node.offheap.Memory;
-import java.util.function.IntPredicate;
 
 /// A listpack in native memory: a sequence of strings and integers in one block, byte for byte as Redis has it.
 ///
@@ -25,7 +24,7 @@ public final class Listpack extends PackFrame {
 
     /// {@return how many elements there are; walks the blob when there are 65535 or more}
     public static int count(long listpack) {
-        int stated = Memory.getShort(listpack + COUNT_OFFSET) & 0xffff;
+        int stated = statedCount(listpack);
         if (stated != COUNT_UNKNOWN) {
             return stated;
         }
@@ -69,38 +68,17 @@ public final class Listpack extends PackFrame {
         return entry;
     }
 
-    /// Compares every element.
-    ///
-    /// @return the first that is `wanted`, or [#NOT_FOUND]
-    public static int find(long listpack, ListpackElement wanted) {
-        long entry = listpack + HEADER_BYTES;
-        for (int lead = lead(entry); lead != ListpackEncoding.END; lead = lead(entry)) {
-            if (entryMatches(entry, lead, wanted)) {
-                return (int) (entry - listpack);
-            }
-            entry += entryBytes(entry, lead);
-        }
-        return NOT_FOUND;
-    }
-
     /// Compares every other element: the fields of (field, value) pairs.
     ///
     /// @return the field that is `wanted` (its value is the next element), or [#NOT_FOUND]
     public static int findField(long listpack, ListpackElement wanted) {
-        return findField(listpack, wanted, 1);
-    }
-
-    /// Same as [#findField(long, ListpackElement)], but each field is followed by `others` elements that belong to it.
-    static int findField(long listpack, ListpackElement wanted, int others) {
         long entry = listpack + HEADER_BYTES;
         for (int lead = lead(entry); lead != ListpackEncoding.END; lead = lead(entry)) {
             if (entryMatches(entry, lead, wanted)) {
                 return (int) (entry - listpack);
             }
             entry += entryBytes(entry, lead);
-            for (int i = 0; i < others; i++) {
-                entry += entryBytes(entry);
-            }
+            entry += entryBytes(entry);
         }
         return NOT_FOUND;
     }
@@ -178,29 +156,6 @@ public final class Listpack extends PackFrame {
         return deleted;
     }
 
-    /// Removes the elements that `kept` does not accept. The blob is then [#bytes] long, within the room it has.
-    ///
-    /// @param kept called once for each element, in their order, while the element is still where it was
-    public static void retain(long listpack, IntPredicate kept) {
-        int target = HEADER_BYTES;
-        int count = 0;
-        int entry = HEADER_BYTES;
-        while (!isEnd(listpack, entry)) {
-            int next = next(listpack, entry);
-            if (kept.test(entry)) {
-                if (target != entry) {
-                    Memory.copy(listpack + entry, listpack + target, next - entry);
-                }
-                target += next - entry;
-                count++;
-            }
-            entry = next;
-        }
-        Memory.putByte(listpack + target, (byte) ListpackEncoding.END);
-        Memory.putInt(listpack, target + 1);
-        Memory.putShort(listpack + COUNT_OFFSET, (short) Math.min(count, COUNT_UNKNOWN));
-    }
-
     /// Adds all elements of another listpack at the end. The blob must have room for both.
     public static void appendAll(long listpack, long other) {
         int elements = count(other);
@@ -208,7 +163,7 @@ public final class Listpack extends PackFrame {
         int end = end(listpack);
         splice(listpack, end, 0, bytes);
         Memory.copy(other + HEADER_BYTES, listpack + end, bytes);
-        int stated = Memory.getShort(listpack + COUNT_OFFSET) & 0xffff;
+        int stated = statedCount(listpack);
         int sum = Math.min(stated + elements, COUNT_UNKNOWN);
         Memory.putShort(listpack + COUNT_OFFSET, (short) sum);
     }
@@ -225,25 +180,6 @@ public final class Listpack extends PackFrame {
         Memory.putInt(target, bytes);
         Memory.putShort(target + COUNT_OFFSET, (short) COUNT_UNKNOWN);
         Memory.putShort(target + COUNT_OFFSET, (short) Math.min(count(target), COUNT_UNKNOWN));
-    }
-
-    /// Writes a copy with `element` added after each group of `group` elements. `target` must have room for it.
-    static void weave(long source, int group, ListpackElement element, long target) {
-        int from = HEADER_BYTES;
-        int to = HEADER_BYTES;
-        int count = 0;
-        while (!isEnd(source, from)) {
-            int next = skip(source, from, group);
-            Memory.copy(source + from, target + to, next - from);
-            to += next - from;
-            element.writeTo(target + to);
-            to += element.entryBytes();
-            from = next;
-            count += group + 1;
-        }
-        Memory.putByte(target + to, (byte) ListpackEncoding.END);
-        Memory.putInt(target, to + 1);
-        Memory.putShort(target + COUNT_OFFSET, (short) Math.min(count, COUNT_UNKNOWN));
     }
 
     private static int skip(long listpack, int entry, int count) {

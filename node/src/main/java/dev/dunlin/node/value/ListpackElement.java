@@ -83,6 +83,11 @@ public final class ListpackElement {
         return encodedBytes + ListpackEncoding.backlenBytes(encodedBytes);
     }
 
+    /// {@return how many bytes this takes in a [Pack]}
+    int encodedBytes() {
+        return encodedBytes;
+    }
+
     /// {@return the size of the text, even if it is stored as an integer}
     public int textBytes() {
         return textBytes;
@@ -140,16 +145,16 @@ public final class ListpackElement {
 
     /// Writes the whole entry: encoding, data, back length.
     void writeTo(long target) {
+        ListpackEncoding.writeBacklen(encodeTo(target), encodedBytes);
+    }
+
+    /// Writes encoding and data, and returns the address after them.
+    long encodeTo(long target) {
         if (integer) {
-            ListpackEncoding.writeInteger(target, value, encodedBytes);
+            ListpackEncoding.writeInteger(target, value);
         } else {
-            long text = ListpackEncoding.writeStringHeader(target, textBytes);
-            if (address != 0) {
-                Memory.copy(address, text, textBytes);
-            } else {
-                Memory.copyIn(array, arrayIndex, text, textBytes);
-            }
+            copyText(ListpackEncoding.writeStringHeader(target, textBytes));
         }
-        ListpackEncoding.writeBacklen(target + encodedBytes, encodedBytes);
+        return target + encodedBytes;
     }
 }

@@ -51,6 +51,31 @@ final class ListpackEncoding {
         };
     }
 
+    /// Same, for an element that has been checked.
+    static int encodedBytes(long entry) {
+        return (int) encodedBytes(entry, Memory.getByte(entry) & 0xff);
+    }
+
+    /// Copies an element without a back length, and returns the address after the copy.
+    static long copy(long entry, long target) {
+        int bytes = encodedBytes(entry);
+        Memory.copy(entry, target, bytes);
+        return target + bytes;
+    }
+
+    /// Copies elements that have no back lengths, gives each of them one, and returns the address after the last.
+    static long copyWithBacklens(long first, int count, long target) {
+        long from = first;
+        long to = target;
+        for (int i = 0; i < count; i++) {
+            int bytes = encodedBytes(from);
+            Memory.copy(from, to, bytes);
+            from += bytes;
+            to = writeBacklen(to + bytes, bytes);
+        }
+        return to;
+    }
+
     /// {@return how many bytes must be readable before [#encodedBytes] may look at an element with this lead byte}
     static int headerBytes(int lead) {
         if (lead < 0xe0) {
@@ -101,7 +126,9 @@ final class ListpackEncoding {
         return value == (int) value ? 5 : 9;
     }
 
-    static void writeInteger(long target, long value, int encodedBytes) {
+    /// Writes an integer without a back length, and returns the address after it.
+    static long writeInteger(long target, long value) {
+        int encodedBytes = integerBytes(value);
         switch (encodedBytes) {
             case 1 -> Memory.putByte(target, (byte) value);
             case 2 -> {
@@ -126,6 +153,7 @@ final class ListpackEncoding {
                 Memory.putLong(target + 1, value);
             }
         }
+        return target + encodedBytes;
     }
 
     /// Writes the header of a string and returns the address where the string itself goes.
@@ -157,7 +185,8 @@ final class ListpackEncoding {
         return encodedBytes < 268435455 ? 4 : 5;
     }
 
-    static void writeBacklen(long target, int encodedBytes) {
+    /// Writes a back length, and returns the address after it.
+    static long writeBacklen(long target, int encodedBytes) {
         int bytes = backlenBytes(encodedBytes);
         int rest = encodedBytes;
         for (int i = bytes - 1; i > 0; i--) {
@@ -165,6 +194,7 @@ final class ListpackEncoding {
             rest >>>= 7;
         }
         Memory.putByte(target, (byte) rest);
+        return target + bytes;
     }
 
     /// Reads the back length whose last byte is at `last`.

@@ -34,14 +34,14 @@ public abstract class OpenValue<V extends OpenValue<V>> {
     /// {@return the [dev.dunlin.node.keyspace.ValueKind] of an empty value}
     abstract int emptyKind();
 
-    /// {@return how many bytes an empty value of this kind takes; most begin as a listpack}
+    /// {@return how many bytes an empty value of this kind takes; most begin as a pack or a listpack}
     int emptyBytes(int kind) {
-        return Listpack.EMPTY_BYTES;
+        return PackFrame.EMPTY_BYTES;
     }
 
     /// Makes the open value, which is [#emptyBytes] long, an empty value of this kind.
     void writeEmpty(int kind) {
-        Listpack.writeEmpty(value());
+        PackFrame.writeEmpty(value());
     }
 
     /// Called when another value has been opened.

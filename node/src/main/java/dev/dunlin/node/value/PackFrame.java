@@ -16,7 +16,7 @@ import dev.dunlin.node.offheap.Memory;
 /// it are still valid.
 ///
 /// Thread: the one that owns the memory.
-public abstract sealed class PackFrame permits Listpack {
+public abstract sealed class PackFrame permits Listpack, Pack {
     /// Bytes of a blob without elements.
     public static final int EMPTY_BYTES = 7;
 
@@ -108,13 +108,16 @@ public abstract sealed class PackFrame permits Listpack {
     static void endAt(long blob, long end, int elements) {
         Memory.putByte(end, (byte) ListpackEncoding.END);
         Memory.putInt(blob, (int) (end + 1 - blob));
-        int stated = Memory.getShort(blob + COUNT_OFFSET) & 0xffff;
+        int stated = statedCount(blob);
         Memory.putShort(
                 blob + COUNT_OFFSET, (short) Math.min(COUNT_UNKNOWN, (long) stated + elements));
     }
 
     /// Gives the `oldBytes` at `offset` a size of `newBytes`: moves what follows, and updates the header.
     static void splice(long blob, int offset, int oldBytes, int newBytes) {
+        if (newBytes == oldBytes) {
+            return;
+        }
         int bytes = bytes(blob);
         long bytesAfter = (long) bytes - oldBytes + newBytes;
         if (bytesAfter > Listpack.BYTES_MAX) {
@@ -128,7 +131,7 @@ public abstract sealed class PackFrame permits Listpack {
     /// Changes add one element or remove any number, so that the count can reach "unknown" but never pass it. Once unknown, it
     /// stays unknown.
     static void addToCount(long blob, int change) {
-        int stated = Memory.getShort(blob + COUNT_OFFSET) & 0xffff;
+        int stated = statedCount(blob);
         if (stated != COUNT_UNKNOWN) {
             Memory.putShort(blob + COUNT_OFFSET, (short) (stated + change));
         }
@@ -148,5 +151,9 @@ public abstract sealed class PackFrame permits Listpack {
 
     static int lead(long entry) {
         return Memory.getByte(entry) & 0xff;
+    }
+
+    static int statedCount(long blob) {
+        return Memory.getShort(blob + COUNT_OFFSET) & 0xffff;
     }
 }

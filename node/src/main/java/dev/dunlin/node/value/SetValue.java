@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 ///
 /// ```
 /// integers   entry | ... | key | intset                                            ascending
-/// small      entry | ... | key | listpack: member, member ...                      in the order of insertion
+/// small      entry | ... | key | pack: member, member ...                          in the order of insertion
 /// large      entry | ... | key | u32 root -> table of entries: member -> nothing   in no order
 /// ```
 ///
@@ -114,7 +114,7 @@ public final class SetValue extends OpenValue<SetValue> {
     int emptyBytes(int kind) {
         return switch (kind) {
             case ValueKind.SET_INTSET -> Intset.EMPTY_BYTES;
-            case ValueKind.SET_LISTPACK -> Listpack.EMPTY_BYTES;
+            case ValueKind.SET_LISTPACK -> Pack.EMPTY_BYTES;
             default -> ElementTables.ROOT_BYTES;
         };
     }
@@ -124,7 +124,7 @@ public final class SetValue extends OpenValue<SetValue> {
         long value = value();
         switch (kind) {
             case ValueKind.SET_INTSET -> Intset.writeEmpty(value);
-            case ValueKind.SET_LISTPACK -> Listpack.writeEmpty(value);
+            case ValueKind.SET_LISTPACK -> Pack.writeEmpty(value);
             default -> Memory.putInt(value, index.create());
         }
     }
@@ -190,7 +190,7 @@ public final class SetValue extends OpenValue<SetValue> {
     public int count() {
         return switch (kind()) {
             case ValueKind.SET_INTSET -> Intset.count(value());
-            case ValueKind.SET_LISTPACK -> Listpack.count(value());
+            case ValueKind.SET_LISTPACK -> Pack.count(value());
             default -> index.size(root());
         };
     }
@@ -202,7 +202,7 @@ public final class SetValue extends OpenValue<SetValue> {
             case ValueKind.SET_INTSET ->
                     member.isInteger() && Intset.find(value(), member.integer()) >= 0;
             case ValueKind.SET_LISTPACK ->
-                    Listpack.find(value(), member.to(element)) != Listpack.NOT_FOUND;
+                    Pack.find(value(), member.to(element), 1) != Pack.NOT_FOUND;
             default -> find(root(), member) != Allocator.NULL;
         };
     }
@@ -217,9 +217,9 @@ public final class SetValue extends OpenValue<SetValue> {
                 }
             }
             case ValueKind.SET_LISTPACK -> {
-                for (int at = Listpack.first(value);
-                        !Listpack.isEnd(value, at);
-                        at = Listpack.next(value, at)) {
+                for (int at = Pack.first(value);
+                        !Pack.isEnd(value, at);
+                        at = Pack.next(value, at)) {
                     to.visit(showPacked(value, at));
                 }
             }
@@ -258,7 +258,7 @@ public final class SetValue extends OpenValue<SetValue> {
         return switch (kind()) {
             case ValueKind.SET_INTSET -> showInteger(value, random.nextInt(Intset.count(value)));
             case ValueKind.SET_LISTPACK ->
-                    showPacked(value, Listpack.at(value, random.nextInt(Listpack.count(value))));
+                    showPacked(value, Pack.at(value, random.nextInt(Pack.count(value))));
             default -> showEntry(index.random(root(), random));
         };
     }
@@ -298,7 +298,7 @@ public final class SetValue extends OpenValue<SetValue> {
     public boolean add(SetMember member) {
         return switch (kind()) {
             case ValueKind.SET_INTSET -> addToIntset(member);
-            case ValueKind.SET_LISTPACK -> addToListpack(member);
+            case ValueKind.SET_LISTPACK -> addToPack(member);
             default -> addToTable(member);
         };
     }
@@ -321,7 +321,7 @@ public final class SetValue extends OpenValue<SetValue> {
     private boolean addToIntset(SetMember member) {
         if (!member.isInteger()) {
             if (mayBecomePacked(member)) {
-                convertToListpack();
+                convertToPack();
             } else {
                 convertToTable();
             }
@@ -346,8 +346,8 @@ public final class SetValue extends OpenValue<SetValue> {
         return count < limits.packedEntries()
                 && newcomer.bytes() <= limits.packedBytes()
                 && longestInteger() <= limits.packedBytes()
-                && count * (longestInteger() + 2L) + newcomer.bytes() + Listpack.EMPTY_BYTES
-                        <= Listpack.BYTES_MAX;
+                && count * (longestInteger() + 2L) + newcomer.bytes() + Pack.EMPTY_BYTES
+                        <= Pack.BYTES_MAX;
     }
 
     /// {@return length of the longest text of an intset's integers, which is that of the first or the last one}
@@ -361,20 +361,20 @@ public final class SetValue extends OpenValue<SetValue> {
                         IntegerText.textBytes(Intset.at(intset, count - 1)));
     }
 
-    private boolean addToListpack(SetMember member) {
+    private boolean addToPack(SetMember member) {
         member.to(element);
-        if (Listpack.find(value(), element) != Listpack.NOT_FOUND) {
+        if (Pack.find(value(), element, 1) != Pack.NOT_FOUND) {
             return false;
         }
-        long bytes = Listpack.bytesAfterInsert(value(), element);
-        if (Listpack.count(value()) >= limits.packedEntries()
+        long bytes = Pack.bytesAfterAppend(value(), element);
+        if (Pack.count(value()) >= limits.packedEntries()
                 || element.textBytes() > limits.packedBytes()
-                || bytes > Listpack.BYTES_MAX) {
+                || bytes > Pack.BYTES_MAX) {
             convertToTable();
             return addToTable(member);
         }
         resize((int) bytes);
-        Listpack.append(value(), element);
+        Pack.append(value(), element);
         return true;
     }
 
@@ -403,13 +403,13 @@ public final class SetValue extends OpenValue<SetValue> {
                 resize(Intset.bytes(value()));
             }
             case ValueKind.SET_LISTPACK -> {
-                int at = Listpack.find(value(), member.to(element));
-                if (at == Listpack.NOT_FOUND) {
+                int at = Pack.find(value(), member.to(element), 1);
+                if (at == Pack.NOT_FOUND) {
                     return false;
                 }
                 beforeChange();
-                Listpack.delete(value(), at, 1);
-                resize(Listpack.bytes(value()));
+                Pack.delete(value(), at, 1);
+                resize(Pack.bytes(value()));
             }
             default -> {
                 int there = find(root(), member);
@@ -437,9 +437,8 @@ public final class SetValue extends OpenValue<SetValue> {
                 resize(Intset.bytes(value));
             }
             case ValueKind.SET_LISTPACK -> {
-                Listpack.retain(
-                        value, at -> !sample.takesNext() || showTo(to, showPacked(value, at)));
-                resize(Listpack.bytes(value));
+                Pack.retain(value, at -> !sample.takesNext() || showTo(to, showPacked(value, at)));
+                resize(Pack.bytes(value));
             }
             default -> popElements(wanted, random, to);
         }
@@ -494,22 +493,22 @@ public final class SetValue extends OpenValue<SetValue> {
 
     // Layouts
 
-    private void convertToListpack() {
+    private void convertToPack() {
         long intset = value();
         int count = Intset.count(intset);
-        int bytes = Listpack.EMPTY_BYTES;
+        int bytes = Pack.EMPTY_BYTES;
         for (int i = 0; i < count; i++) {
-            bytes += element.ofInteger(Intset.at(intset, i)).entryBytes();
+            bytes += element.ofInteger(Intset.at(intset, i)).encodedBytes();
         }
-        // The listpack will overwrite the integers, so they are copied first.
+        // The pack will overwrite the integers, so they are copied first.
         int copy = allocator.allocate(Intset.bytes(intset));
         long integers = allocator.address(copy);
         Memory.copy(intset, integers, Intset.bytes(intset));
         resize(bytes);
         Entry.kind(allocator.address(ref), ValueKind.SET_LISTPACK);
-        Listpack.writeEmpty(value());
+        Pack.writeEmpty(value());
         for (int i = 0; i < count; i++) {
-            Listpack.append(value(), element.ofInteger(Intset.at(integers, i)));
+            Pack.append(value(), element.ofInteger(Intset.at(integers, i)));
         }
         allocator.free(copy);
     }
@@ -569,12 +568,10 @@ public final class SetValue extends OpenValue<SetValue> {
         return shown.ofInteger(Intset.at(intset, position)).at(position);
     }
 
-    private SetMember showPacked(long listpack, int at) {
-        return (Listpack.isInteger(listpack, at)
-                        ? shown.ofInteger(Listpack.integer(listpack, at))
-                        : shown.ofText(
-                                Listpack.stringAddress(listpack, at),
-                                Listpack.stringBytes(listpack, at)))
+    private SetMember showPacked(long pack, int at) {
+        return (Pack.isInteger(pack, at)
+                        ? shown.ofInteger(Pack.integer(pack, at))
+                        : shown.ofText(Pack.stringAddress(pack, at), Pack.stringBytes(pack, at)))
                 .at(at);
     }
 }

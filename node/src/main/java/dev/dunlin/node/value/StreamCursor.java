@@ -21,36 +21,27 @@ public final class StreamCursor {
     private final NodeChain chains;
     private final IdTree trees;
 
-    /// Where integers of a listpack are written out as text.
+    /// Where integers are written out as text.
     private final long fieldDigits;
 
     private final long valueDigits;
 
+    private final StreamEntry entry = new StreamEntry();
     private final StreamId from = new StreamId();
     private final StreamId to = new StreamId();
     private boolean backwards;
     private boolean showsDeleted;
 
     private int node;
-    private long listpack;
-    private long nodeMs;
-    private long nodeSeq;
-    private long masterCount;
-    private int masterFirst;
+    private long content;
     private int firstEntry;
+    private int end;
 
     /// Forwards the start of the next entry, backwards its end.
     private int boundary;
 
-    /// Whether the fields of the entry that is shown must be passed before `boundary` is right again.
-    private boolean inEntry;
-
-    private int entry;
-    private long flags;
     private long ms;
     private long seq;
-    private long fieldCount;
-    private long fieldsLeft;
     private int masterAt;
     private int elementAt;
 
@@ -74,14 +65,29 @@ public final class StreamCursor {
         int start = floor(stream, first);
         enter(start == Allocator.NULL ? NodeChain.first(stream) : start);
         boundary = firstEntry;
+        if (start != Allocator.NULL && start == NodeChain.last(stream)) {
+            seekFromEnd();
+        }
         return this;
+    }
+
+    /// Consumers that keep up want the last few entries.
+    private void seekFromEnd() {
+        boundary = end;
+        while (boundary > firstEntry) {
+            show(entry.readBefore(content, boundary));
+            if (isBeforeStart()) {
+                return;
+            }
+            boundary = entry.start();
+        }
     }
 
     /// Goes to the last entry of a range. Both ends are inclusive.
     public StreamCursor backward(long stream, StreamId first, StreamId last) {
         set(first, last, true);
         enter(floor(stream, last));
-        boundary = node == Allocator.NULL ? 0 : Listpack.end(listpack);
+        boundary = end;
         return this;
     }
 
@@ -96,7 +102,6 @@ public final class StreamCursor {
         to.set(last);
         backwards = back;
         showsDeleted = false;
-        inEntry = false;
     }
 
     /// {@return the last node that begins at or before an id, or [Allocator#NULL]}
@@ -110,39 +115,24 @@ public final class StreamCursor {
         if (newNode == Allocator.NULL) {
             return;
         }
-        long content = chains.content(newNode);
-        nodeMs = StreamNode.ms(content);
-        nodeSeq = StreamNode.seq(content);
-        listpack = StreamNode.listpack(content);
-        int at = StreamNode.fieldCountAt(listpack);
-        masterCount = Listpack.integer(listpack, at);
-        at = Listpack.next(listpack, at);
-        masterFirst = at;
-        for (long i = 0; i <= masterCount; i++) {
-            at = Listpack.next(listpack, at);
-        }
-        firstEntry = at;
+        content = chains.content(newNode);
+        firstEntry = StreamNode.firstEntry(content);
+        end = chains.bytes(newNode);
     }
 
     /// Shows the next entry.
     ///
     /// @return false when there is none
     public boolean next() {
-        if (inEntry) {
-            inEntry = false;
-            passFields();
-        }
+
         while (node != Allocator.NULL) {
             if (!readNext()) {
                 leaveNode();
             } else if (isPastEnd()) {
                 node = Allocator.NULL;
-            } else if (isBeforeStart() || (!showsDeleted && isDeleted())) {
-                if (!backwards) {
-                    passFields();
-                }
-            } else {
-                inEntry = !backwards;
+            } else if (!isBeforeStart() && (showsDeleted || !entry.isDeleted())) {
+                masterAt = StreamNode.firstField(content);
+                elementAt = entry.firstText();
                 return true;
             }
         }
@@ -152,7 +142,7 @@ public final class StreamCursor {
     private void leaveNode() {
         if (backwards) {
             enter(chains.previous(node));
-            boundary = node == Allocator.NULL ? 0 : Listpack.end(listpack);
+            boundary = end;
         } else {
             enter(chains.next(node));
             boundary = firstEntry;
@@ -169,52 +159,17 @@ public final class StreamCursor {
 
     /// {@return whether there was another entry in this node}
     private boolean readNext() {
-        if (!backwards) {
-            if (Listpack.isEnd(listpack, boundary)) {
-                return false;
-            }
-            read(boundary);
-            return true;
-        }
-        int at = StreamNode.entryBefore(listpack, boundary);
-        if (at == Listpack.NOT_FOUND) {
+        if (boundary == (backwards ? firstEntry : end)) {
             return false;
         }
-        boundary = at;
-        read(at);
+        show(backwards ? entry.readBefore(content, boundary) : entry.read(content, boundary));
+        boundary = backwards ? entry.start() : entry.end();
         return true;
     }
 
-    private void read(int at) {
-        entry = at;
-        flags = Listpack.integer(listpack, at);
-        int element = Listpack.next(listpack, at);
-        ms = nodeMs + Listpack.integer(listpack, element);
-        element = Listpack.next(listpack, element);
-        seq = nodeSeq + Listpack.integer(listpack, element);
-        element = Listpack.next(listpack, element);
-        if (hasMasterFields()) {
-            fieldCount = masterCount;
-            masterAt = masterFirst;
-        } else {
-            fieldCount = Listpack.integer(listpack, element);
-            element = Listpack.next(listpack, element);
-        }
-        fieldsLeft = fieldCount;
-        elementAt = element;
-    }
-
-    private boolean hasMasterFields() {
-        return (flags & StreamNode.SAME_FIELDS_FLAG) != 0;
-    }
-
-    private void passFields() {
-        long elements = hasMasterFields() ? fieldsLeft : 2 * fieldsLeft;
-        int at = elementAt;
-        for (long i = 0; i <= elements; i++) {
-            at = Listpack.next(listpack, at);
-        }
-        boundary = at;
+    private void show(StreamEntry read) {
+        ms = read.ms();
+        seq = read.seq();
     }
 
     // What is shown
@@ -228,21 +183,20 @@ public final class StreamCursor {
     }
 
     public long fieldCount() {
-        return fieldCount;
+        return entry.fields();
     }
 
     /// Shows the next field of the entry, with its value. Must not be called more often than there are fields.
     public void nextField() {
-        fieldsLeft--;
-        if (hasMasterFields()) {
+        if (entry.hasMasterFields()) {
             showField(masterAt);
-            masterAt = Listpack.next(listpack, masterAt);
+            masterAt = Pack.next(content, masterAt);
         } else {
             showField(elementAt);
-            elementAt = Listpack.next(listpack, elementAt);
+            elementAt = Pack.next(content, elementAt);
         }
         showValue(elementAt);
-        elementAt = Listpack.next(listpack, elementAt);
+        elementAt = Pack.next(content, elementAt);
     }
 
     public long fieldAddress() {
@@ -267,11 +221,7 @@ public final class StreamCursor {
 
     /// {@return the position of the shown entry's flags, which identifies the entry in its node}
     int entry() {
-        return entry;
-    }
-
-    boolean isDeleted() {
-        return (flags & StreamNode.DELETED_FLAG) != 0;
+        return entry.start();
     }
 
     /// Counts the entries that will follow, without moving; only before the first [#next].
@@ -283,23 +233,18 @@ public final class StreamCursor {
         long count = 0;
         while (node != Allocator.NULL && count < max) {
             if (isAtEdge() && isWhole()) {
-                count += StreamNode.live(listpack);
+                count += StreamNode.live(content);
                 leaveNode();
             } else if (!readNext()) {
                 leaveNode();
             } else if (isPastEnd()) {
                 break;
-            } else {
-                if (!backwards) {
-                    passFields();
-                }
-                if (isBeforeStart()) {
-                    // Entries before the range need not be passed a second time.
-                    startNode = node;
-                    startBoundary = boundary;
-                } else if (!isDeleted()) {
-                    count++;
-                }
+            } else if (isBeforeStart()) {
+                // Entries before the range need not be passed a second time.
+                startNode = node;
+                startBoundary = boundary;
+            } else if (!entry.isDeleted()) {
+                count++;
             }
         }
         enter(startNode);
@@ -308,39 +253,39 @@ public final class StreamCursor {
     }
 
     private boolean isAtEdge() {
-        return boundary == (backwards ? Listpack.end(listpack) : firstEntry);
+        return boundary == (backwards ? end : firstEntry);
     }
 
     /// {@return whether all entries of this node are in the range}
     private boolean isWhole() {
-        if (from.comparedTo(nodeMs, nodeSeq) > 0) {
+        if (from.comparedTo(StreamNode.ms(content), StreamNode.seq(content)) > 0) {
             return false;
         }
-        read(StreamNode.entryBefore(listpack, Listpack.end(listpack)));
+        show(entry.readBefore(content, end));
         return to.comparedTo(ms, seq) >= 0;
     }
 
     private void showField(int at) {
-        if (Listpack.isInteger(listpack, at)) {
+        if (Pack.isInteger(content, at)) {
             fieldAddress = fieldDigits;
             fieldBytes = digits(fieldDigits, at);
         } else {
-            fieldAddress = Listpack.stringAddress(listpack, at);
-            fieldBytes = Listpack.stringBytes(listpack, at);
+            fieldAddress = Pack.stringAddress(content, at);
+            fieldBytes = Pack.stringBytes(content, at);
         }
     }
 
     private void showValue(int at) {
-        if (Listpack.isInteger(listpack, at)) {
+        if (Pack.isInteger(content, at)) {
             valueAddress = valueDigits;
             valueBytes = digits(valueDigits, at);
         } else {
-            valueAddress = Listpack.stringAddress(listpack, at);
-            valueBytes = Listpack.stringBytes(listpack, at);
+            valueAddress = Pack.stringAddress(content, at);
+            valueBytes = Pack.stringBytes(content, at);
         }
     }
 
     private int digits(long target, int at) {
-        return (int) (Decimal.write(target, Listpack.integer(listpack, at)) - target);
+        return (int) (Decimal.write(target, Pack.integer(content, at)) - target);
     }
 }

@@ -3,32 +3,58 @@ package dev.dunlin.node.value;
 
 import dev.dunlin.node.offheap.Memory;
 
-/// How the entries of a stream are laid out in one of its nodes.
+/// How one node of a stream is laid out.
 ///
 /// ```
-/// 0           8             16
-/// | ms, u64   | seq, u64    | listpack ...                    big-endian, as in an RDB file
-///
-/// listpack:   live | deleted | n | field 1 ... field n | 0                                    the master entry
-///             flags | ms delta | seq delta | value 1 ... value n | n + 3                      an entry with the master's fields
-///             flags | ms delta | seq delta | m | field 1 | value 1 ... value m | 2 m + 4      an entry with fields of its own
+/// 0        8         16         20            24               28          32
+/// | u64 ms | u64 seq | u32 live | u32 deleted | u32 file bytes | u32 first | n | field 1 ... field n | entry | entry ...
 /// ```
 ///
-/// The id is that of the first entry that was ever added to the node; the ids of entries are stored as differences from it. The
-/// last number of an entry says how many elements to go back to its flags. This is Redis's layout, byte for byte.
+/// The id is big-endian, as in an RDB file. It is that of the first entry that was ever added to the node, and so are the fields, which are
+/// called the master's. They and `n` are elements as in a [Pack]. `first` is the position of the first [StreamEntry].
+///
+/// `file bytes` is what fields and entries take in a [StreamListpack]. With it a node is full exactly when Redis's would be, which decides what
+/// `XTRIM ~` removes.
 ///
 /// Thread: stateless; nodes belong to the node's loop.
 public final class StreamNode {
-    /// Bytes before the listpack.
+    /// Bytes of the id, with which a node begins.
     public static final int ID_BYTES = 16;
 
-    static final int DELETED_FLAG = 1;
-    static final int SAME_FIELDS_FLAG = 2;
+    static final int HEADER_BYTES = 32;
 
-    /// Elements of an entry in addition to its fields and values.
-    static final int PLAIN_ELEMENTS = 3;
+    private static final int LIVE = 16;
+    private static final int DELETED = 20;
+    private static final int FILE_BYTES = 24;
+    private static final int FIRST = 28;
 
     private StreamNode() {}
+
+    /// Begins a node without entries, and returns the address for the master's fields.
+    static long begin(long content, long ms, long seq, int fields) {
+        Memory.putLong(content, Long.reverseBytes(ms));
+        Memory.putLong(content + Long.BYTES, Long.reverseBytes(seq));
+        Memory.putInt(content + LIVE, 0);
+        Memory.putInt(content + DELETED, 0);
+        return ListpackEncoding.writeInteger(content + HEADER_BYTES, fields);
+    }
+
+    /// Notes that the master's fields end at the address `end`, and how many bytes they take in a listpack.
+    static void endFields(long content, long end, int fileBytes) {
+        Memory.putInt(content + FIRST, (int) (end - content));
+        Memory.putInt(content + FILE_BYTES, fileBytes);
+    }
+
+    /// Counts a new entry, which takes `fileBytes` in a listpack.
+    static void countAdded(long content, int fileBytes) {
+        Memory.putInt(content + LIVE, live(content) + 1);
+        Memory.putInt(content + FILE_BYTES, fileBytes(content) + fileBytes);
+    }
+
+    static void countDeleted(long content) {
+        Memory.putInt(content + LIVE, live(content) - 1);
+        Memory.putInt(content + DELETED, deleted(content) + 1);
+    }
 
     static long ms(long content) {
         return Long.reverseBytes(Memory.getLong(content));
@@ -38,54 +64,29 @@ public final class StreamNode {
         return Long.reverseBytes(Memory.getLong(content + Long.BYTES));
     }
 
-    static void id(long content, long ms, long seq) {
-        Memory.putLong(content, Long.reverseBytes(ms));
-        Memory.putLong(content + Long.BYTES, Long.reverseBytes(seq));
-    }
-
-    /// {@return the address of the listpack}
-    public static long listpack(long content) {
-        return content + ID_BYTES;
-    }
-
     /// {@return how many entries are not deleted}
-    static long live(long listpack) {
-        return Listpack.integer(listpack, Listpack.first(listpack));
+    static int live(long content) {
+        return Memory.getInt(content + LIVE);
     }
 
-    static long deleted(long listpack) {
-        return Listpack.integer(listpack, deletedAt(listpack));
+    static int deleted(long content) {
+        return Memory.getInt(content + DELETED);
     }
 
-    static int deletedAt(long listpack) {
-        return Listpack.next(listpack, Listpack.first(listpack));
+    static int fileBytes(long content) {
+        return Memory.getInt(content + FILE_BYTES);
     }
 
-    /// {@return the position of the master entry's number of fields; the fields follow it}
-    static int fieldCountAt(long listpack) {
-        return Listpack.next(listpack, deletedAt(listpack));
+    /// {@return how many fields the master has}
+    static int fields(long content) {
+        return (int) Pack.integer(content, HEADER_BYTES);
     }
 
-    /// {@return the position of the first entry's flags}
-    static int firstEntry(long listpack) {
-        int at = fieldCountAt(listpack);
-        long fields = Listpack.integer(listpack, at);
-        for (long i = 0; i < fields + 2; i++) {
-            at = Listpack.next(listpack, at);
-        }
-        return at;
+    static int firstField(long content) {
+        return Pack.next(content, HEADER_BYTES);
     }
 
-    /// {@return the position of the flags of the entry that ends at `end`, or [Listpack#NOT_FOUND] when there is none}
-    static int entryBefore(long listpack, int end) {
-        int at = Listpack.previous(listpack, end);
-        long elements = Listpack.integer(listpack, at);
-        if (elements == 0) {
-            return Listpack.NOT_FOUND;
-        }
-        for (long i = 0; i < elements; i++) {
-            at = Listpack.previous(listpack, at);
-        }
-        return at;
+    static int firstEntry(long content) {
+        return Memory.getInt(content + FIRST);
     }
 }

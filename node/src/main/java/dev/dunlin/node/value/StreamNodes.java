@@ -20,10 +20,15 @@ final class StreamNodes {
 
     private static final int NO_FLAGS = 0;
 
+    /// What a new node needs besides its header and texts, unless its first entry is very long.
+    private static final int FIRST_FRAME_BYTES = 6;
+
     private final Allocator allocator;
     private final NodeChain chains;
     private final IdTree trees;
     private final ListpackElement element = new ListpackElement();
+    private final StreamEntry entry = new StreamEntry();
+    private final StreamListpack listpacks = new StreamListpack();
 
     private long bytesMax = 4096;
     private long entriesMax = 100;
@@ -43,22 +48,14 @@ final class StreamNodes {
         return entriesMax;
     }
 
-    private long listpack(int node) {
-        return StreamNode.listpack(chains.content(node));
-    }
-
     long live(int node) {
-        return StreamNode.live(listpack(node));
+        return StreamNode.live(chains.content(node));
     }
 
     /// Finds the id of the last entry of a node, deleted or not.
     StreamId lastId(int node, StreamId target) {
-        long content = chains.content(node);
-        long listpack = StreamNode.listpack(content);
-        int at = Listpack.next(listpack, StreamNode.entryBefore(listpack, Listpack.end(listpack)));
-        return target.set(
-                StreamNode.ms(content) + Listpack.integer(listpack, at),
-                StreamNode.seq(content) + Listpack.integer(listpack, Listpack.next(listpack, at)));
+        entry.readBefore(chains.content(node), chains.bytes(node));
+        return target.set(entry.ms(), entry.seq());
     }
 
     // Adding
@@ -71,56 +68,41 @@ final class StreamNodes {
         }
         int last = NodeChain.last(stream);
         if (last != Allocator.NULL && !isFull(last, textBytes)) {
-            long content = chains.content(last);
-            appendEntry(
-                    stream,
-                    last,
-                    ms - StreamNode.ms(content),
-                    seq - StreamNode.seq(content),
-                    texts,
-                    first,
-                    pairs);
+            appendEntry(stream, last, ms, seq, texts, first, pairs);
             return;
         }
         if (last != Allocator.NULL) {
             shrink(stream, last);
         }
         int node = appendEmpty(stream, ms, seq, texts, first, pairs);
-        appendEntry(stream, node, 0, 0, texts, first, pairs);
+        appendEntry(stream, node, ms, seq, texts, first, pairs);
     }
 
     private boolean isFull(int node, long moreBytes) {
-        long listpack = listpack(node);
-        return Listpack.bytes(listpack) + moreBytes >= bytesMax
+        long content = chains.content(node);
+        return StreamListpack.bytes(content) + moreBytes >= bytesMax
                 || (entriesMax > 0
-                        && StreamNode.live(listpack) + StreamNode.deleted(listpack) >= entriesMax);
+                        && StreamNode.live(content) + StreamNode.deleted(content) >= entriesMax);
     }
 
-    /// Creates a node with a master entry that has these fields, and with room for the first entry.
+    /// Creates a node with these fields as the master's, and with room for the first entry.
     private int appendEmpty(long stream, long ms, long seq, Texts texts, int first, int pairs) {
-        long bytes = Listpack.EMPTY_BYTES + 3L * element.ofInteger(0).entryBytes();
-        bytes += element.ofInteger(pairs).entryBytes();
+        int node =
+                chains.allocate(
+                        NO_FLAGS,
+                        encodedBytes(texts, first, 1, 2 * pairs)
+                                + StreamNode.HEADER_BYTES
+                                + FIRST_FRAME_BYTES);
+        long content = chains.content(node);
+        long to = StreamNode.begin(content, ms, seq, pairs);
+        int fileBytes = 0;
         for (int i = 0; i < pairs; i++) {
-            bytes += text(texts, first + 2 * i).entryBytes();
+            to = text(texts, first + 2 * i).encodeTo(to);
+            fileBytes += element.entryBytes();
         }
-        int node = allocate(ms, seq, bytes + entryBytes(0, 0, texts, first, pairs, true));
-        long listpack = listpack(node);
-        Listpack.writeEmpty(listpack);
-        Listpack.append(listpack, element.ofInteger(0));
-        Listpack.append(listpack, element.ofInteger(0));
-        Listpack.append(listpack, element.ofInteger(pairs));
-        for (int i = 0; i < pairs; i++) {
-            Listpack.append(listpack, text(texts, first + 2 * i));
-        }
-        Listpack.append(listpack, element.ofInteger(0));
-        changed(node);
+        StreamNode.endFields(content, to, fileBytes);
+        chains.bytes(node, StreamNode.firstEntry(content));
         link(stream, node);
-        return node;
-    }
-
-    private int allocate(long ms, long seq, long listpackBytes) {
-        int node = chains.allocate(NO_FLAGS, StreamNode.ID_BYTES + listpackBytes);
-        StreamNode.id(chains.content(node), ms, seq);
         return node;
     }
 
@@ -132,94 +114,74 @@ final class StreamNodes {
     }
 
     private void appendEntry(
-            long stream,
-            int toNode,
-            long msDelta,
-            long seqDelta,
-            Texts texts,
-            int first,
-            int pairs) {
-        boolean same = hasMasterFields(listpack(toNode), texts, first, pairs);
-        long more = entryBytes(msDelta, seqDelta, texts, first, pairs, same);
-        int node = setInteger(stream, toNode, Listpack.first(listpack(toNode)), live(toNode) + 1);
-        node = writable(stream, node, Listpack.bytes(listpack(node)) + more);
-        long listpack = listpack(node);
-        long at = listpack + Listpack.end(listpack);
-        at = write(at, element.ofInteger(same ? StreamNode.SAME_FIELDS_FLAG : 0));
-        at = write(at, element.ofInteger(msDelta));
-        at = write(at, element.ofInteger(seqDelta));
-        int elements;
-        if (same) {
-            for (int i = 0; i < pairs; i++) {
-                at = write(at, text(texts, first + 2 * i + 1));
-            }
-            elements = pairs + StreamNode.PLAIN_ELEMENTS;
-        } else {
-            at = write(at, element.ofInteger(pairs));
-            for (int i = 0; i < 2 * pairs; i++) {
-                at = write(at, text(texts, first + i));
-            }
-            elements = 2 * pairs + StreamNode.PLAIN_ELEMENTS + 1;
+            long stream, int toNode, long ms, long seq, Texts texts, int first, int pairs) {
+        boolean same = hasMasterFields(chains.content(toNode), texts, first, pairs);
+        int firstStored = same ? first + 1 : first;
+        int step = same ? 2 : 1;
+        int end = chains.bytes(toNode);
+        entry.set(chains.content(toNode), ms, seq, same, pairs);
+        int node =
+                writable(
+                        stream,
+                        toNode,
+                        end + entry.bytes(encodedBytes(texts, firstStored, step, entry.texts())));
+        long content = chains.content(node);
+        long to = entry.beginWriting(content, end);
+        int fileBytes = StreamListpack.frameBytes(content, entry);
+        for (int i = 0; i < entry.texts(); i++) {
+            to = text(texts, firstStored + step * i).encodeTo(to);
+            fileBytes += element.entryBytes();
         }
-        at = write(at, element.ofInteger(elements));
-        Listpack.endAt(listpack, at, elements + 1);
-        changed(node);
+        chains.bytes(node, entry.endWriting(to));
+        StreamNode.countAdded(content, fileBytes);
+    }
+
+    private long encodedBytes(Texts texts, int first, int step, int count) {
+        long bytes = 0;
+        for (int i = 0; i < count; i++) {
+            bytes += text(texts, first + step * i).encodedBytes();
+        }
+        return bytes;
     }
 
     private ListpackElement text(Texts texts, int number) {
         return element.ofMemory(texts.address(number), texts.bytes(number));
     }
 
-    private static long write(long at, ListpackElement element) {
-        element.writeTo(at);
-        return at + element.entryBytes();
-    }
-
-    private boolean hasMasterFields(long listpack, Texts texts, int first, int pairs) {
-        int at = StreamNode.fieldCountAt(listpack);
-        if (Listpack.integer(listpack, at) != pairs) {
+    private boolean hasMasterFields(long content, Texts texts, int first, int pairs) {
+        if (StreamNode.fields(content) != pairs) {
             return false;
         }
+        int at = StreamNode.firstField(content);
         for (int i = 0; i < pairs; i++) {
-            at = Listpack.next(listpack, at);
-            if (!Listpack.matches(listpack, at, text(texts, first + 2 * i))) {
+            if (!Pack.matches(content, at, text(texts, first + 2 * i))) {
                 return false;
             }
+            at = Pack.next(content, at);
         }
         return true;
     }
 
-    private long entryBytes(
-            long msDelta, long seqDelta, Texts texts, int first, int pairs, boolean same) {
-        long bytes = element.ofInteger(0).entryBytes();
-        bytes += element.ofInteger(msDelta).entryBytes();
-        bytes += element.ofInteger(seqDelta).entryBytes();
-        if (same) {
-            for (int i = 0; i < pairs; i++) {
-                bytes += text(texts, first + 2 * i + 1).entryBytes();
-            }
-            return bytes + element.ofInteger(pairs + StreamNode.PLAIN_ELEMENTS).entryBytes();
-        }
-        bytes += element.ofInteger(pairs).entryBytes();
-        for (int i = 0; i < 2 * pairs; i++) {
-            bytes += text(texts, first + i).entryBytes();
-        }
-        return bytes + element.ofInteger(2L * pairs + StreamNode.PLAIN_ELEMENTS + 1).entryBytes();
-    }
-
     /// Adds a node that already contains entries.
     void append(long stream, long ms, long seq, byte[] listpack) {
-        int node = allocate(ms, seq, listpack.length);
-        Memory.copyIn(listpack, 0, listpack(node), listpack.length);
-        changed(node);
-        link(stream, node);
+        int scratch = allocator.allocate(listpack.length);
+        try {
+            long copy = allocator.address(scratch);
+            Memory.copyIn(listpack, 0, copy, listpack.length);
+            int node = chains.allocate(NO_FLAGS, listpacks.nodeBytesMax(copy));
+            chains.bytes(node, listpacks.read(ms, seq, copy, chains.content(node)));
+            link(stream, node);
+        } finally {
+            allocator.free(scratch);
+        }
+        shrink(stream, NodeChain.last(stream));
     }
 
     /// Adds a copy of a node of another stream.
     void appendCopy(long stream, int source) {
         int node = chains.allocate(NO_FLAGS, chains.bytes(source));
         Memory.copy(chains.content(source), chains.content(node), chains.bytes(source));
-        changed(node);
+        chains.bytes(node, chains.bytes(source));
         link(stream, node);
     }
 
@@ -227,12 +189,12 @@ final class StreamNodes {
 
     /// Deletes an entry, which must not be deleted yet. If it was the last one in its node, the node is removed.
     ///
-    /// @param entry position of its flags
-    void delete(long stream, int node, int entry) {
+    /// @param at its position
+    void delete(long stream, int node, int at) {
         if (live(node) <= 1) {
             remove(stream, node);
         } else {
-            count(stream, markDeleted(stream, node, entry), 1);
+            markDeleted(stream, node, at);
         }
     }
 
@@ -243,58 +205,27 @@ final class StreamNodes {
     /// @return how many were deleted
     long deleteFirst(long stream, int inNode, long entries, StreamId before) {
         int node = inNode;
-        long content = chains.content(node);
-        long nodeMs = StreamNode.ms(content);
-        long nodeSeq = StreamNode.seq(content);
-        long listpack = StreamNode.listpack(content);
-        long masterFields = Listpack.integer(listpack, StreamNode.fieldCountAt(listpack));
-        int at = StreamNode.firstEntry(listpack);
         long deleted = 0;
-        while (deleted < entries && !Listpack.isEnd(listpack, at)) {
-            long flags = Listpack.integer(listpack, at);
-            int element = Listpack.next(listpack, at);
-            long ms = nodeMs + Listpack.integer(listpack, element);
-            element = Listpack.next(listpack, element);
-            long seq = nodeSeq + Listpack.integer(listpack, element);
-            if (before.comparedTo(ms, seq) <= 0) {
+        for (int at = StreamNode.firstEntry(chains.content(node));
+                deleted < entries && at < chains.bytes(node);
+                at = entry.end()) {
+            entry.read(chains.content(node), at);
+            if (before.comparedTo(entry.ms(), entry.seq()) <= 0) {
                 break;
             }
-            element = Listpack.next(listpack, element);
-            long skip = masterFields;
-            if ((flags & StreamNode.SAME_FIELDS_FLAG) == 0) {
-                skip = 2 * Listpack.integer(listpack, element) + 1;
-            }
-            for (long i = 0; i <= skip; i++) {
-                element = Listpack.next(listpack, element);
-            }
-            if ((flags & StreamNode.DELETED_FLAG) == 0) {
+            if (!entry.isDeleted()) {
                 node = markDeleted(stream, node, at);
-                listpack = listpack(node);
                 deleted++;
             }
-            at = element;
-        }
-        if (deleted > 0) {
-            count(stream, node, deleted);
         }
         return deleted;
     }
 
-    private int markDeleted(long stream, int node, int entry) {
-        long flags = Listpack.integer(listpack(node), entry);
-        return setInteger(stream, node, entry, flags | StreamNode.DELETED_FLAG);
-    }
-
-    /// Updates the counts of a node after entries were deleted.
-    private void count(long stream, int inNode, long deleted) {
-        long listpack = listpack(inNode);
-        int node =
-                setInteger(
-                        stream,
-                        inNode,
-                        StreamNode.deletedAt(listpack),
-                        StreamNode.deleted(listpack) + deleted);
-        setInteger(stream, node, Listpack.first(listpack(node)), live(node) - deleted);
+    /// {@return the node's reference, which may have changed}
+    private int markDeleted(long stream, int inNode, int at) {
+        int node = writable(stream, inNode, chains.bytes(inNode));
+        entry.read(chains.content(node), at).delete();
+        return node;
     }
 
     /// Removes a node from its stream and frees it.
@@ -306,31 +237,16 @@ final class StreamNodes {
 
     // Blocks
 
-    /// {@return the node's reference, which may have changed}
-    private int setInteger(long stream, int inNode, int at, long value) {
-        element.ofInteger(value);
-        int node =
-                writable(stream, inNode, Listpack.bytesAfterReplace(listpack(inNode), at, element));
-        Listpack.replace(listpack(node), at, element.ofInteger(value));
-        changed(node);
-        return node;
-    }
-
-    private void changed(int node) {
-        chains.bytes(node, StreamNode.ID_BYTES + Listpack.bytes(listpack(node)));
-    }
-
     /// Makes sure that a node may be changed and has enough room.
     ///
     /// @return the node's reference, which may have changed
-    private int writable(long stream, int node, long listpackBytes) {
-        long needed = StreamNode.ID_BYTES + listpackBytes;
+    private int writable(long stream, int node, long needed) {
         long capacity = chains.capacity(node);
         if (capacity >= needed) {
             return chains.isPinned(node) ? move(stream, node, capacity) : node;
         }
-        // Room to grow, but not above the size at which the node is full.
-        long ample = Math.min(capacity + capacity / 2, StreamNode.ID_BYTES + bytesMax);
+        // Room to grow, but not far above the size at which the node is full.
+        long ample = Math.min(capacity + capacity / 2, 2 * bytesMax);
         return move(stream, node, Math.max(needed, ample));
     }
 

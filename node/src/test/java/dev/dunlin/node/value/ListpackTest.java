@@ -155,7 +155,7 @@ class ListpackTest {
             assertThat(text(lp, Listpack.next(lp, b))).isEqualTo("7");
             assertThat(text(lp, Listpack.next(lp, seven))).isEqualTo("a");
             assertThat(Listpack.findField(lp, wanted.ofBytes(bytes("7")))).isEqualTo(seven);
-            assertThat(Listpack.find(lp, wanted.ofBytes(bytes("b")))).isLessThan(b);
+            assertThat(find(lp, wanted.ofBytes(bytes("b")))).isLessThan(b);
             assertThat(Listpack.findField(lp, wanted.ofBytes(bytes("07"))))
                     .isEqualTo(Listpack.NOT_FOUND);
             assertThat(Listpack.findField(lp, wanted.ofBytes(bytes(""))))
@@ -169,9 +169,8 @@ class ListpackTest {
         try (NativeBlob blob = NativeBlob.of(HexFormat.of().parseHex("0a0000000100813702ff"))) {
             assertThat(ListpackCheck.deep(blob.address(), blob.bytes()))
                     .isEqualTo(new ListpackCheck.Sound(1));
-            assertThat(Listpack.find(blob.address(), new ListpackElement().ofInteger(7)))
-                    .isEqualTo(6);
-            assertThat(Listpack.find(blob.address(), new ListpackElement().ofBytes(bytes("7"))))
+            assertThat(find(blob.address(), new ListpackElement().ofInteger(7))).isEqualTo(6);
+            assertThat(find(blob.address(), new ListpackElement().ofBytes(bytes("7"))))
                     .isEqualTo(6);
         }
     }
@@ -318,7 +317,7 @@ class ListpackTest {
                 }
             }
             default -> {
-                int found = Listpack.find(blob.address(), element);
+                int found = find(blob.address(), element);
                 int expected = model.indexOf(text);
                 assertThat(found)
                         .isEqualTo(
@@ -406,5 +405,16 @@ class ListpackTest {
                     .isInstanceOf(IllegalStateException.class);
             assertThat(hex(blob.content())).isEqualTo("ffffff3f0000ff");
         }
+    }
+
+    private static int find(long listpack, ListpackElement wanted) {
+        for (int at = Listpack.first(listpack);
+                !Listpack.isEnd(listpack, at);
+                at = Listpack.next(listpack, at)) {
+            if (Listpack.matches(listpack, at, wanted)) {
+                return at;
+            }
+        }
+        return Listpack.NOT_FOUND;
     }
 }

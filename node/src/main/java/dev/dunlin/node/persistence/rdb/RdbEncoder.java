@@ -5,6 +5,7 @@ import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.persistence.codec.Lzf;
 import dev.dunlin.node.value.IntegerText;
 import io.netty.buffer.ByteBuf;
+import java.util.function.LongConsumer;
 
 /// Appends lengths, strings and values to a buffer, as RDB version 10 encodes them; for files and for DUMP payloads.
 ///
@@ -32,6 +33,10 @@ public final class RdbEncoder {
         this.compress = compress;
         this.plain = new byte[compress ? COMPRESS_BYTES_MAX : 0];
         this.packed = new byte[compress ? COMPRESS_BYTES_MAX : 0];
+    }
+
+    public boolean compresses() {
+        return compress;
     }
 
     /// Appends a string value in native memory with its type.
@@ -101,6 +106,26 @@ public final class RdbEncoder {
         }
         length(out, bytes);
         out.writeBytes(text, index, bytes);
+    }
+
+    /// Appends a string that is not an integer, and that exists nowhere yet.
+    ///
+    /// @param out a buffer in native memory
+    /// @param writer writes exactly `bytes` bytes to the address that it is given
+    public void blob(ByteBuf out, int bytes, LongConsumer writer) {
+        int start = out.writerIndex();
+        length(out, bytes);
+        out.ensureWritable(bytes);
+        int end = out.writerIndex() + bytes;
+        long address = out.memoryAddress() + out.writerIndex();
+        writer.accept(address);
+        if (isCompressible(bytes)) {
+            Memory.copyOut(address, plain, 0, bytes);
+            if (compressed(out.writerIndex(start), plain, 0, bytes)) {
+                return;
+            }
+        }
+        out.writerIndex(end);
     }
 
     /// Appends the decimal text of an integer.

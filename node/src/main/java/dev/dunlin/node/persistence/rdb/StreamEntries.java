@@ -5,7 +5,7 @@ import dev.dunlin.node.value.StreamPart;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads the entries of a stream's node that comes from a file. For the layout see [dev.dunlin.node.value.StreamNode].
+/// Reads the entries of a stream's node that comes from a file. For the layout see [dev.dunlin.node.value.StreamListpack].
 public final class StreamEntries {
     private static final int DELETED_FLAG = 1;
     private static final int SAME_FIELDS_FLAG = 2;

@@ -2,7 +2,7 @@
 package dev.dunlin.node.persistence.rdb;
 
 /// Checks whether a listpack is a valid node of a stream, so that code which reads the node later does not have to. For the
-/// layout see [dev.dunlin.node.value.StreamNode].
+/// layout see [dev.dunlin.node.value.StreamListpack].
 final class StreamNodeCheck {
     private static final int DELETED_FLAG = 1;
     private static final int SAME_FIELDS_FLAG = 2;

@@ -20,7 +20,7 @@ import dev.dunlin.node.persistence.rdb.VectorSetRecord;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.value.HashValue;
 import dev.dunlin.node.value.ListValue;
-import dev.dunlin.node.value.Listpack;
+import dev.dunlin.node.value.Pack;
 import io.netty.buffer.ByteBuf;
 
 /// Writes entries of the keyspace as RDB records and DUMP values, directly from native memory.
@@ -277,6 +277,11 @@ public final class EntryWriter {
             return;
         }
         int kind = Entry.kind(entry);
+        if (kind == ValueKind.HASH_LISTPACK) {
+            long pack = Entry.value(entry);
+            values.blob(out, Pack.listpackBytes(pack), target -> Pack.toListpack(pack, target));
+            return;
+        }
         if (kind == ValueKind.SKETCH) {
             SketchRecord.write(values, out, Entry.value(entry));
             return;
@@ -315,36 +320,33 @@ public final class EntryWriter {
         values.string(out, Entry.value(entry), Entry.valueBytes(entry));
     }
 
-    private void timedPairs(RdbEncoder values, ByteBuf out, long firstMs, long listpack) {
-        values.length(out, Listpack.count(listpack) / 3);
-        int field = Listpack.first(listpack);
-        while (!Listpack.isEnd(listpack, field)) {
-            int value = Listpack.next(listpack, field);
-            int time = Listpack.next(listpack, value);
-            long timeMs = Listpack.integer(listpack, time);
+    private void timedPairs(RdbEncoder values, ByteBuf out, long firstMs, long pack) {
+        values.length(out, Pack.count(pack) / 3);
+        int field = Pack.first(pack);
+        while (!Pack.isEnd(pack, field)) {
+            int value = Pack.next(pack, field);
+            int time = Pack.next(pack, value);
+            long timeMs = Pack.integer(pack, time);
             timeBefore(values, out, firstMs, timeMs);
-            text(values, out, listpack, field);
-            text(values, out, listpack, value);
+            text(values, out, pack, field);
+            text(values, out, pack, value);
             timeAfter(out, firstMs, timeMs);
-            field = Listpack.next(listpack, time);
+            field = Pack.next(pack, time);
         }
     }
 
-    private static void members(RdbEncoder values, ByteBuf out, long listpack) {
-        values.length(out, Listpack.count(listpack));
-        for (int at = Listpack.first(listpack);
-                !Listpack.isEnd(listpack, at);
-                at = Listpack.next(listpack, at)) {
-            text(values, out, listpack, at);
+    private static void members(RdbEncoder values, ByteBuf out, long pack) {
+        values.length(out, Pack.count(pack));
+        for (int at = Pack.first(pack); !Pack.isEnd(pack, at); at = Pack.next(pack, at)) {
+            text(values, out, pack, at);
         }
     }
 
-    private static void text(RdbEncoder values, ByteBuf out, long listpack, int at) {
-        if (Listpack.isInteger(listpack, at)) {
-            values.string(out, Listpack.integer(listpack, at));
+    private static void text(RdbEncoder values, ByteBuf out, long pack, int at) {
+        if (Pack.isInteger(pack, at)) {
+            values.string(out, Pack.integer(pack, at));
         } else {
-            values.string(
-                    out, Listpack.stringAddress(listpack, at), Listpack.stringBytes(listpack, at));
+            values.string(out, Pack.stringAddress(pack, at), Pack.stringBytes(pack, at));
         }
     }
 }

@@ -19,6 +19,7 @@ import dev.dunlin.node.replication.ReplicationId;
 import dev.dunlin.node.replication.SnapshotCut;
 import dev.dunlin.node.value.HashValue;
 import dev.dunlin.node.value.OpenValue;
+import dev.dunlin.node.value.Pack;
 import dev.dunlin.node.value.SetValue;
 import dev.dunlin.node.value.SortedSetValue;
 import dev.dunlin.node.value.StreamPart;
@@ -165,11 +166,14 @@ public final class KeyspaceLoader {
             case LoadStep.PutStrings(StringRun run) -> strings.load(run);
             case LoadStep.PutString(LoadStep.Key key, byte[] value) ->
                     put(key, ValueKind.STRING, value);
-            case LoadStep.PutPacked(LoadStep.Key key, RdbType type, byte[] blob)
-                    when type == RdbType.SET_INTSET ->
-                    putIntset(key, blob);
-            case LoadStep.PutPacked(LoadStep.Key key, RdbType type, byte[] blob) ->
-                    put(key, packedKind(type), blob);
+            case LoadStep.PutPacked(LoadStep.Key key, RdbType type, byte[] blob) -> {
+                switch (type) {
+                    case SET_INTSET -> putIntset(key, blob);
+                    case HASH_LISTPACK -> putHash(key, blob);
+                    case MODULE -> put(key, ValueKind.SKETCH, blob);
+                    default -> throw Invariant.broken("type " + type);
+                }
+            }
             case LoadStep.PutPiece piece -> put(piece);
             case LoadStep.PutElements elements -> put(elements);
             case LoadStep.PutStream(LoadStep.Key key, StreamPart part, boolean first) ->
@@ -242,6 +246,33 @@ public final class KeyspaceLoader {
                 });
     }
 
+    private void putHash(LoadStep.Key key, byte[] listpack) {
+        Allocator allocator = keyspace.allocator();
+        int scratch = allocator.allocate(listpack.length);
+        try {
+            long pack = allocator.address(scratch);
+            Memory.copyIn(listpack, 0, pack, listpack.length);
+            Pack.fromListpack(pack);
+            withKey(
+                    key,
+                    true,
+                    (database, slot, address, bytes, hash) -> {
+                        int ref =
+                                database.insert(
+                                        slot,
+                                        address,
+                                        bytes,
+                                        hash,
+                                        ValueKind.HASH_LISTPACK,
+                                        Pack.bytes(pack),
+                                        expiry(key));
+                        Memory.copy(pack, Entry.value(allocator.address(ref)), Pack.bytes(pack));
+                    });
+        } finally {
+            allocator.free(scratch);
+        }
+    }
+
     private void putIntset(LoadStep.Key key, byte[] intset) {
         withKey(
                 key,
@@ -250,15 +281,6 @@ public final class KeyspaceLoader {
                         values.setDrafts()
                                 .draftOf(intset)
                                 .attach(database, slot, address, bytes, hash, expiry(key)));
-    }
-
-    /// {@return the kind of an entry whose value is a blob of this type, stored as it is}
-    private static int packedKind(RdbType type) {
-        return switch (type) {
-            case HASH_LISTPACK -> ValueKind.HASH_LISTPACK;
-            case MODULE -> ValueKind.SKETCH;
-            default -> throw Invariant.broken("type " + type);
-        };
     }
 
     private void put(LoadStep.PutElements step) {

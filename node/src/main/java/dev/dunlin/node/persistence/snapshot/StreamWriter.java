@@ -8,15 +8,17 @@ import dev.dunlin.node.offheap.NodeChain;
 import dev.dunlin.node.persistence.rdb.RdbEncoder;
 import dev.dunlin.node.value.StreamGroups;
 import dev.dunlin.node.value.StreamId;
+import dev.dunlin.node.value.StreamListpack;
 import dev.dunlin.node.value.StreamNode;
 import io.netty.buffer.ByteBuf;
 
-/// Writes streams as an RDB file contains them: first the nodes, unchanged, and then ids, counters and consumer groups.
+/// Writes streams as an RDB file contains them: first the nodes, and then ids, counters and consumer groups.
 ///
 /// Thread: owned by the node's loop.
 final class StreamWriter {
     private final NodeChain chains;
     private final StreamGroups groups;
+    private final StreamListpack listpacks = new StreamListpack();
     private final StreamId id = new StreamId();
 
     StreamWriter(Keyspace keyspace) {
@@ -28,7 +30,10 @@ final class StreamWriter {
     void node(RdbEncoder values, ByteBuf out, int node) {
         long content = chains.content(node);
         values.string(out, content, StreamNode.ID_BYTES);
-        values.string(out, StreamNode.listpack(content), chains.bytes(node) - StreamNode.ID_BYTES);
+        values.blob(
+                out,
+                StreamListpack.bytes(content),
+                target -> listpacks.write(content, chains.bytes(node), target));
     }
 
     /// Writes what comes after the nodes.
