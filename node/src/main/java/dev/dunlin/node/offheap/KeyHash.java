@@ -8,9 +8,9 @@ package dev.dunlin.node.offheap;
 ///
 /// Thread: stateless.
 public final class KeyHash {
-    private static final long K0 = 0x9E37_79B9_7F4A_7C15L;
-    private static final long K1 = 0xD1B5_4A32_D192_ED03L;
-    private static final long K2 = 0x8CB9_2BA7_2F3D_8DD7L;
+    static final long K0 = 0x9E37_79B9_7F4A_7C15L;
+    static final long K1 = 0xD1B5_4A32_D192_ED03L;
+    static final long K2 = 0x8CB9_2BA7_2F3D_8DD7L;
 
     private KeyHash() {}
 
@@ -19,13 +19,10 @@ public final class KeyHash {
         long h = seed ^ length * K2;
         if (length >= 8) {
             long end = address + length - 8;
-            long at = address;
-            while (at + 8 < end) {
-                h = fold(h ^ Memory.getLong(at) ^ K0, Memory.getLong(at + 8) ^ K1);
-                at += 16;
-            }
-            if (at < end) {
-                h = fold(h ^ Memory.getLong(at) ^ K1, K0);
+            if (length > 16) {
+                h = mix(h, address, end, seed);
+            } else if (length > 8) {
+                h = fold(h ^ Memory.getLong(address) ^ K1, K0);
             }
             // The last 8 bytes, which may overlap what was read before.
             return fold(h ^ Memory.getLong(end), K2);
@@ -44,6 +41,18 @@ public final class KeyHash {
             tail = 0;
         }
         return fold(fold(h ^ tail ^ K0, K1), K2);
+    }
+
+    /// Mixes in the words that begin before `end`.
+    private static long mix(long start, long address, long end, long seed) {
+        // Both factors depend on the seed. Otherwise a client could make one of them zero.
+        long secret = fold(seed ^ K0, K1);
+        long h = start;
+        long at = address;
+        for (; at + 8 < end; at += 16) {
+            h = fold(h ^ Memory.getLong(at) ^ K0, Memory.getLong(at + 8) ^ secret);
+        }
+        return at < end ? fold(h ^ Memory.getLong(at) ^ K1, K0) : h;
     }
 
     private static long fold(long a, long b) {
