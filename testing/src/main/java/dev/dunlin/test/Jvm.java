@@ -18,7 +18,7 @@ final class Jvm {
         // affected.
         System.setProperty("io.netty.noUnsafe", "false");
         System.setProperty("io.netty.jfr.enabled", "false");
-        System.setProperty("dunlin.writableDelayMs", "0");
+
         requireNativeAccess();
         if (!PlatformDependent.hasUnsafe()) {
             throw new IllegalStateException(

@@ -60,6 +60,7 @@ final class NodeSettings {
         if (clustered && settings.get(Directives.MASTER_AUTH).isEmpty()) {
             settings.set(Directives.MASTER_AUTH, settings.get(Directives.REQUIRE_PASS));
         }
+        settings.awaitsNews(false);
         return settings;
     }
 

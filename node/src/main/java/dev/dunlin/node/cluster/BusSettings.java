@@ -102,7 +102,6 @@ public final class BusSettings {
                 0,
                 settings.get(Directives.CLUSTER_BLACKLIST_TTL),
                 settings.get(Directives.CLUSTER_MANUAL_FAILOVER_TIMEOUT),
-                // dunlin-test starts all nodes of a cluster together, so no news can come.
-                Long.getLong("dunlin.writableDelayMs", defaults.writableDelayMs()));
+                settings.awaitsNews() ? defaults.writableDelayMs() : 0);
     }
 }

@@ -31,6 +31,7 @@ public final class Settings {
     private final List<List<String>> users = new ArrayList<>();
     private final List<Renaming> renamings = new ArrayList<>();
     private @Nullable Path file;
+    private boolean awaitsNews = true;
     private int changes;
 
     public Settings() {
@@ -52,6 +53,7 @@ public final class Settings {
         copy.users.addAll(users);
         copy.renamings.addAll(renamings);
         copy.file = file;
+        copy.awaitsNews = awaitsNews;
         return copy;
     }
 
@@ -94,6 +96,16 @@ public final class Settings {
 
     public void file(Path newFile) {
         file = newFile;
+    }
+
+    /// {@return whether a primary of a cluster waits a moment after its start, because it may have been replaced}
+    public boolean awaitsNews() {
+        return awaitsNews;
+    }
+
+    /// For clusters within one process, whose data does not matter. There is no directive for this.
+    public void awaitsNews(boolean yes) {
+        awaitsNews = yes;
     }
 
     /// {@return the file that a directive names} As in Redis, a relative name begins at `dir`.

@@ -14,9 +14,8 @@ import dev.dunlin.node.config.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,9 +27,11 @@ import org.slf4j.LoggerFactory;
 /// Thread: any. Logback lets one thread at a time write.
 public final class ProcessLog extends AppenderBase<ILoggingEvent> {
     private static final String NAME = "dunlin-process";
+    private static final ThreadLocal<@Nullable AtomicBoolean> MUTED =
+            new InheritableThreadLocal<>();
 
     private final LoggerContext loggers;
-    private final List<String> muted = new CopyOnWriteArrayList<>();
+
     private volatile LogFormat format = LogFormat.DEFAULT;
     private volatile @Nullable LogFile file;
     private volatile @Nullable Syslog syslog;
@@ -59,13 +60,13 @@ public final class ProcessLog extends AppenderBase<ILoggingEvent> {
                 : Optional.empty();
     }
 
-    /// Leaves out everything but errors of the threads whose names begin so.
+    /// Leaves out everything but errors of this thread, and of all that descend from it from now on.
     ///
     /// @return what ends this
-    public static Runnable mute(String threads) {
-        Optional<ProcessLog> log = installed();
-        log.ifPresent(it -> it.muted.add(threads));
-        return () -> log.ifPresent(it -> it.muted.remove(threads));
+    public static Runnable mute() {
+        var muted = new AtomicBoolean(true);
+        MUTED.set(muted);
+        return () -> muted.set(false);
     }
 
     /// Obeys all directives about the log.
@@ -107,8 +108,8 @@ public final class ProcessLog extends AppenderBase<ILoggingEvent> {
 
     @Override
     protected void append(ILoggingEvent event) {
-        if (!event.getLevel().isGreaterOrEqual(Level.ERROR)
-                && muted.stream().anyMatch(event.getThreadName()::startsWith)) {
+        AtomicBoolean muted = MUTED.get();
+        if (muted != null && muted.get() && !event.getLevel().isGreaterOrEqual(Level.ERROR)) {
             return;
         }
         write(event);

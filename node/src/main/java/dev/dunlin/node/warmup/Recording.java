@@ -10,7 +10,11 @@ import java.util.List;
 /// Thread: the caller's.
 public final class Recording {
     /// Enough for the methods of the hot path to show their usual behaviour, but few enough to take only some seconds.
-    private static final int ROUNDS = 4000;
+    private static final int ROUNDS = 3000;
+
+    private static final int CLUSTER_ROUNDS = 1000;
+    private static final int MOVES = 100;
+    private static final int SLOTS_PER_MOVE = 20;
 
     private static final int ROUNDS_PER_LONG_READ = 40;
 
@@ -49,19 +53,39 @@ public final class Recording {
     private Recording() {}
 
     public static void run() throws IOException {
-        try (var node = ScratchNode.start("--cluster-enabled", "yes", "--appendonly", "yes");
-                var client = node.connect()) {
-            client.ask(
-                    "CLUSTER ADDSLOTSRANGE 0 16383",
-                    "INFO",
-                    "CLUSTER NODES",
-                    "CLUSTER SLOTS",
-                    "CLUSTER GETKEYSINSLOT 0 1");
+        exerciseCluster();
+        exerciseAlone();
+    }
+
+    private static void exerciseCluster() throws IOException {
+        try (var nodes = new ScratchNodes()) {
+            ScratchNode owner =
+                    nodes.startCluster(
+                            ScratchNodes.REPLICA,
+                            List.of("--appendonly", "yes", "--repl-diskless-sync-delay", "0"));
+            try (var exercise = new Exercise(owner);
+                    var moves = new MoveExercise(owner, nodes.get(ScratchNodes.EMPTY));
+                    var client = owner.connect()) {
+                client.await("WAIT 1 100", 1);
+                while (exercise.rounds() < CLUSTER_ROUNDS) {
+                    exercise.round();
+                }
+                client.ask("INFO", "CLUSTER NODES", "CLUSTER SLOTS", "CLUSTER SHARDS", "FLUSHALL");
+                for (int i = 1; i <= MOVES; i++) {
+                    moves.keyByKey();
+                    if (i % SLOTS_PER_MOVE == 0) {
+                        moves.whole(SLOTS_PER_MOVE);
+                    }
+                }
+            }
         }
-        try (var node = ScratchNode.start("--enable-debug-command", "yes");
-                var target = ScratchNode.start();
-                var exercise = new Exercise(node);
-                var client = node.connect()) {
+    }
+
+    private static void exerciseAlone() throws IOException {
+        try (var nodes = new ScratchNodes();
+                var exercise =
+                        new Exercise(nodes.startAlone(List.of("--enable-debug-command", "yes")));
+                var client = nodes.get(ScratchNodes.OWNER).connect()) {
             var often = new Pipeline(OFTEN);
             var seldom = new Pipeline(SELDOM);
             while (exercise.rounds() < ROUNDS) {
@@ -69,13 +93,7 @@ public final class Recording {
                 client.send(exercise.rounds() % ROUNDS_PER_LONG_READ == 0 ? seldom : often);
                 client.awaitReplies();
             }
-            // The two spaces enclose the empty key that KEYS requires.
-            client.ask(
-                    "MIGRATE 127.0.0.1 "
-                            + target.port()
-                            + "  0 30000 AUTH "
-                            + target.password()
-                            + " KEYS counter:001 hash:01 set");
+
             // Save and load the data set as well, so that later starts with large files are fast.
             client.ask("DEBUG RELOAD", "FLUSHALL");
         }

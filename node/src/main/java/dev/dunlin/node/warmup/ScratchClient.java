@@ -8,18 +8,22 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /// A connection to a [ScratchNode]. It does as little as it can, because whatever it does is compiled too.
 ///
 /// Thread: one owner.
 final class ScratchClient implements AutoCloseable {
     private static final int TIMEOUT_MS = 30_000;
+    private static final long PAUSE_NS = 1_000_000;
 
     private final Socket socket;
     private final byte[] received = new byte[8192];
     private int at;
     private int end;
     private long repliesDue;
+    private long lastNumber;
 
     ScratchClient(int port, String password) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
@@ -34,6 +38,17 @@ final class ScratchClient implements AutoCloseable {
     void ask(String... commands) throws IOException {
         send(new Pipeline(List.of(commands)));
         awaitReplies();
+    }
+
+    /// Repeats a command until it replies with `number`.
+    void await(String command, long number) throws IOException {
+        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+        for (ask(command); lastNumber != number; ask(command)) {
+            if (System.nanoTime() - endNs > 0) {
+                throw new IOException(command + " still replies " + lastNumber);
+            }
+            LockSupport.parkNanos(PAUSE_NS);
+        }
     }
 
     void send(Pipeline pipeline) throws IOException {
@@ -53,6 +68,7 @@ final class ScratchClient implements AutoCloseable {
                                 .orElse("an error"));
             }
             long length = line();
+            lastNumber = length;
             if (type == '*' && length > 0) {
                 repliesDue += length;
             }

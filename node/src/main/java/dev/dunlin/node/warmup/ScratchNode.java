@@ -4,7 +4,7 @@ package dev.dunlin.node.warmup;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.ConfigException;
-import dev.dunlin.node.process.ProcessLog;
+import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,55 +15,76 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// A node that exists only to be exercised. It listens on the loopback address, has a random password, logs only errors, and leaves no file.
+/// A node that exists only to be exercised. It listens on the loopback address, has a password, and leaves no file.
 ///
 /// Thread: one owner.
 final class ScratchNode implements AutoCloseable {
     private final int port = freePort();
-    private final String password = UUID.randomUUID().toString();
+    private final int busPort = freePort();
+    private final String password;
     private final Path directory = Files.createTempDirectory("dunlin-warm-up");
-    private final Runnable unmute = ProcessLog.mute("node-" + port + "-");
+
     private @Nullable Node node;
 
-    private ScratchNode() throws IOException {}
+    /// Chooses ports and a directory.
+    ScratchNode(String password) throws IOException {
+        this.password = password;
+    }
+
+    /// Makes it a member of a cluster, and returns the options for that.
+    List<String> join(String nodesConf) throws IOException {
+        Files.writeString(directory.resolve("nodes.conf"), nodesConf);
+        Path secret = Files.writeString(directory.resolve("secret"), password);
+        return List.of(
+                "--cluster-enabled",
+                "yes",
+                "--cluster-port",
+                Integer.toString(busPort),
+                "--cluster-bus-secret-file",
+                secret.toString());
+    }
 
     /// @param options as on the command line
-    static ScratchNode start(String... options) throws IOException {
-        var scratch = new ScratchNode();
+    void start(List<String> options) throws IOException {
         List<String> words =
                 new ArrayList<>(
                         List.of(
                                 "--port",
-                                Integer.toString(scratch.port),
-                                "--cluster-port",
-                                Integer.toString(freePort()),
+                                Integer.toString(port),
                                 "--bind",
                                 "127.0.0.1",
                                 "--dir",
-                                scratch.directory.toString(),
+                                directory.toString(),
                                 "--requirepass",
-                                scratch.password,
+                                password,
+                                "--masterauth",
+                                password,
                                 "--maxclients",
                                 "32",
                                 "--save",
                                 ""));
-        words.addAll(List.of(options));
+        words.addAll(options);
         try {
-            scratch.node =
-                    Node.start(
-                            CommandLine.parse(words, InputStream.nullInputStream())
-                                    .each()
-                                    .getFirst(),
-                            () -> {});
-            scratch.node.ready().join();
-            return scratch;
-        } catch (IOException | ConfigException | NodesConfException | RuntimeException e) {
-            scratch.close();
+            Settings settings =
+                    CommandLine.parse(words, InputStream.nullInputStream()).each().getFirst();
+            settings.awaitsNews(false);
+            node = Node.start(settings, () -> {});
+            node.ready().join();
+        } catch (ConfigException | NodesConfException | RuntimeException e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    /// {@return its name in a cluster}
+    String id() {
+        return "%040x".formatted(port);
+    }
+
+    /// {@return its address as nodes.conf has it}
+    String address() {
+        return "127.0.0.1:" + port + "@" + busPort;
     }
 
     int port() {
@@ -83,7 +104,7 @@ final class ScratchNode implements AutoCloseable {
         if (node != null) {
             node.close();
         }
-        unmute.run();
+
         try (var files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(file);

@@ -5,6 +5,7 @@ import dev.dunlin.node.config.ConfigException;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -17,11 +18,12 @@ import org.slf4j.LoggerFactory;
 public final class WarmUp {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final String VARIABLE = "DUNLIN_WARM_UP_MS";
-    private static final long DEFAULT_MS = 1500;
+    private static final long DEFAULT_MS = 2000;
     private static final long MS_MAX = 60_000;
 
     private final long lengthMs;
-    private final String transport;
+    private final List<String> options;
+    private final boolean clustered;
     private final boolean awaited;
 
     /// @throws ConfigException when the environment names no valid length
@@ -33,10 +35,15 @@ public final class WarmUp {
                     VARIABLE + " must be a number of milliseconds from 0 to " + MS_MAX);
         }
         lengthMs = length.isEmpty() ? DEFAULT_MS : Long.parseLong(length);
-        transport = settings.get(Directives.IO_TRANSPORT);
-        awaited =
-                settings.get(Directives.CLUSTER_ENABLED)
-                        || !settings.get(Directives.REPLICA_OF).isEmpty();
+        // Code that was compiled for other settings would be thrown away at the first request.
+        options =
+                List.of(
+                        "--io-transport",
+                        settings.get(Directives.IO_TRANSPORT),
+                        "--appendonly",
+                        settings.text(Directives.APPEND_ONLY));
+        clustered = settings.get(Directives.CLUSTER_ENABLED);
+        awaited = clustered || !settings.get(Directives.REPLICA_OF).isEmpty();
     }
 
     /// {@return whether it comes before the node starts} Otherwise it comes after: other nodes are waiting for a member of a cluster or a replica,
@@ -50,19 +57,30 @@ public final class WarmUp {
         if (lengthMs == 0) {
             return;
         }
-        try (var node = ScratchNode.start("--io-transport", transport);
-                var exercise = new Exercise(node)) {
-            long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(lengthMs);
-            while (System.nanoTime() - endNs < 0 && !stopped.getAsBoolean()) {
-                exercise.round();
-            }
-            LOG.info("warmed up rounds={}", exercise.rounds());
+        try {
+            LOG.info("warmed up rounds={}", exercise(stopped));
         } catch (IOException e) {
             LOG.warn("not warmed up, so the first seconds are slow reason=\"{}\"", e.toString());
         }
         if (comesFirst()) {
             // Otherwise the first clients wait while all that the start has left is copied.
             System.gc();
+        }
+    }
+
+    /// {@return how many rounds there were}
+    private int exercise(BooleanSupplier stopped) throws IOException {
+        try (var nodes = new ScratchNodes();
+                var exercise =
+                        new Exercise(
+                                clustered
+                                        ? nodes.startCluster(ScratchNodes.OWNER, options)
+                                        : nodes.startAlone(options))) {
+            long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(lengthMs);
+            while (System.nanoTime() - endNs < 0 && !stopped.getAsBoolean()) {
+                exercise.round();
+            }
+            return exercise.rounds();
         }
     }
 }

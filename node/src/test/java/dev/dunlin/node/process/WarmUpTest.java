@@ -26,7 +26,7 @@ class WarmUpTest {
                         length,
                         "JDK_JAVA_OPTIONS",
                         "-Djava.io.tmpdir=" + temporary),
-                "--cluster-enabled " + cluster);
+                "--appendonly yes --cluster-enabled " + cluster);
     }
 
     @ParameterizedTest
@@ -44,7 +44,7 @@ class WarmUpTest {
             assertThat(node.output())
                     .containsSubsequence(first, second)
                     .containsOnlyOnce("ready port")
-                    .doesNotContain("ERROR");
+                    .doesNotContain("ERROR", "dunlin-warm-up", "state=ok");
             assertThat(node.ask("INFO", "everything")).doesNotContain("cmdstat_set", "db0:");
         }
     }
