@@ -38,6 +38,9 @@ public final class CommandProcessor {
     /// How many keys are loaded ahead besides the first of each request. More would push each other out of the cache.
     private static final int FURTHER_KEYS_MAX = 1024;
 
+    /// Hashing a longer member twice would cost more than loading it ahead saves.
+    private static final int MEMBER_BYTES_MAX = 256;
+
     private final NodeLoop loop;
     private final CommandTable table;
     private final CommandRunner runner;
@@ -67,6 +70,7 @@ public final class CommandProcessor {
     private final int[] slots = new int[Requests.BATCH_MAX];
     private final Database[] databases = new Database[Requests.BATCH_MAX];
     private final KeysAhead ahead;
+    private final KeysAhead.Members members = this::memberHash;
 
     // For each client in a batch of several: its connection, how far its bytes were
     // parsed, and the number of its last request plus one.
@@ -293,13 +297,27 @@ public final class CommandProcessor {
         int room = FURTHER_KEYS_MAX;
         for (int i = 0; i < count; i++) {
             if (slots[i] >= 0) {
-                ahead.add(databases[i], slots[i], hashes[i]);
+                ahead.add(
+                        databases[i],
+                        slots[i],
+                        hashes[i],
+                        requests.argumentCount(i) > 2 ? i : KeysAhead.NO_REQUEST);
             }
             if (hasFurtherKeys(i)) {
                 room -= addFurtherKeys(i, room);
             }
         }
-        ahead.load();
+        ahead.load(members);
+    }
+
+    /// The member follows the key, but ZADD and ZINCRBY have a score in between.
+    private long memberHash(int request, boolean sorted) {
+        int member =
+                sorted
+                        ? requests.firstArgument(request + 1) - 1
+                        : requests.firstArgument(request) + 2;
+        return ctx.keyspace()
+                .hash(requests.address(member), Math.min(requests.bytes(member), MEMBER_BYTES_MAX));
     }
 
     private boolean hasFurtherKeys(int request) {
@@ -318,7 +336,8 @@ public final class CommandProcessor {
             ahead.add(
                     databases[request],
                     slots[request],
-                    ctx.keyspace().hash(requests.address(key), requests.bytes(key)));
+                    ctx.keyspace().hash(requests.address(key), requests.bytes(key)),
+                    KeysAhead.NO_REQUEST);
             added++;
         }
         return added;

@@ -11,12 +11,29 @@ import dev.dunlin.node.offheap.Memory;
 /// then all entries. These loads do not depend on each other, so the processor waits once for many of them. It can look only a
 /// limited number of instructions ahead, so the loads are in loops that do nothing else.
 ///
+/// If a value is a large hash, set or sorted set, the same is then done for the member that its request names.
+///
 /// Thread: owned by the node's loop.
 public final class KeysAhead {
+    /// Guesses which member a request wants. A wrong guess only wastes a load.
+    @FunctionalInterface
+    public interface Members {
+        /// {@return the hash of the member}
+        long hash(int request, boolean sorted);
+    }
+
+    /// For a key of which no member is wanted.
+    public static final int NO_REQUEST = -1;
+
     private final HashIndex index;
     private final long[] hashes;
     private final long[] buckets;
     private final long[] entries;
+
+    // For each bucket and each entry: the request that wants a member.
+    private final int[] bucketRequests;
+    private final int[] entryRequests;
+
     private int count;
 
     @SuppressWarnings("UnusedVariable") // Written, so that the loads are not optimised away.
@@ -28,19 +45,47 @@ public final class KeysAhead {
         hashes = new long[keysMax];
         buckets = new long[keysMax];
         entries = new long[keysMax];
+        bucketRequests = new int[keysMax];
+        entryRequests = new int[keysMax];
     }
 
     /// Adds a key to the batch.
-    public void add(Database database, int slot, long hash) {
-        long bucket = database.bucket(slot, hash);
+    ///
+    /// @param request what to ask [Members] for, or [#NO_REQUEST]
+    public void add(Database database, int slot, long hash, int request) {
+        add(database.bucket(slot, hash), hash, request);
+    }
+
+    private void add(long bucket, long hash, int request) {
         if (bucket != 0) {
+            bucketRequests[count] = request;
             hashes[count] = hash;
             buckets[count++] = bucket;
         }
     }
 
     /// Loads what finding and reading the keys of the batch will need, and begins the next batch.
-    public void load() {
+    public void load(Members members) {
+        while (count > 0) {
+            int found = loadEntries();
+            for (int i = 0; i < found; i++) {
+                if (entryRequests[i] != NO_REQUEST) {
+                    addMember(entries[i], entryRequests[i], members);
+                }
+            }
+        }
+    }
+
+    private void addMember(long entry, int request, Members members) {
+        int kind = Entry.kind(entry);
+        if (ValueKind.hasTable(kind)) {
+            long hash = members.hash(request, ValueKind.isSortedSet(kind));
+            add(index.bucket(Memory.getInt(Entry.value(entry)), hash), hash, NO_REQUEST);
+        }
+    }
+
+    /// {@return how many were found}
+    private int loadEntries() {
         int found = 0;
         // Each round goes on with the keys that were not in a full bucket.
         while (count > 0) {
@@ -50,9 +95,11 @@ public final class KeysAhead {
                 long entry = index.candidate(buckets[i], hashes[i]);
                 long overflow = entry == 0 ? index.overflow(buckets[i]) : 0;
                 if (entry != 0) {
+                    entryRequests[found] = bucketRequests[i];
                     entries[found++] = entry;
                 } else if (overflow != 0) {
                     hashes[left] = hashes[i];
+                    bucketRequests[left] = bucketRequests[i];
                     buckets[left++] = overflow;
                 }
             }
@@ -64,6 +111,7 @@ public final class KeysAhead {
             sum += Entry.loadRest(entries[i]);
         }
         loaded += sum;
+        return found;
     }
 
     /// Loads only the buckets, which is all that adding new keys will need, and begins the next batch.

@@ -103,6 +103,14 @@ public final class ValueKind {
         return kind == STREAM;
     }
 
+    /// {@return whether the value begins with the reference of a table}
+    public static boolean hasTable(int kind) {
+        return switch (kind) {
+            case HASH_TABLE, HASH_TABLE_TIMED, SET_TABLE, ZSET_TREE, VECTOR_SET -> true;
+            default -> false;
+        };
+    }
+
     /// {@return whether there is a type with this name, in lower or upper case}
     public static boolean isTypeName(String name) {
         return Stream.concat(

@@ -56,15 +56,9 @@ public final class EntryWriter {
 
     /// {@return the table that is the entry's value, or [Allocator#NULL] when its value is something else}
     static int table(long entry) {
-        return switch (Entry.kind(entry)) {
-            case ValueKind.HASH_TABLE,
-                    ValueKind.HASH_TABLE_TIMED,
-                    ValueKind.SET_TABLE,
-                    ValueKind.VECTOR_SET,
-                    ValueKind.ZSET_TREE ->
-                    Memory.getInt(Entry.value(entry));
-            default -> Allocator.NULL;
-        };
+        return ValueKind.hasTable(Entry.kind(entry))
+                ? Memory.getInt(Entry.value(entry))
+                : Allocator.NULL;
     }
 
     /// {@return whether the entry's value is a chain; the value is then the chain's header}

@@ -57,7 +57,7 @@ final class StringRunLoader {
             long key = at + StringRun.HEADER_BYTES;
             hashes[i] = keyspace.hash(key, keyBytes);
             slots[i] = slotted ? KeySlot.of(key, keyBytes) : 0;
-            ahead.add(database, slots[i], hashes[i]);
+            ahead.add(database, slots[i], hashes[i], KeysAhead.NO_REQUEST);
             at = key + keyBytes + Memory.getInt(at + StringRun.VALUE_BYTES);
         }
         ahead.loadBuckets();
