@@ -462,6 +462,10 @@ public final class SideBySide implements Callable<Integer> {
             }
             return quick ? Grid.quick(commands, effort.keys()) : Grid.full(commands, effort.keys());
         }
+        if (overview) {
+            throw new IllegalArgumentException(
+                    "--overview chooses pipelines, clients and sizes itself; leave it or them out");
+        }
         return Grid.cross(
                 commands,
                 pipelines.isEmpty() ? List.of(1, 16, 64) : pipelines,

@@ -2,6 +2,7 @@
 package dev.dunlin.chaos;
 
 import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.Environment;
 import dev.dunlin.chaos.cluster.Environments;
 import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
@@ -153,7 +154,7 @@ final class MoveFaultsRun implements Callable<Integer> {
     private void work(String where, MoveTrial.Plan plan, List<Mishap> matrix) {
         while (begun.get() < runs) {
             try (var environment = Environments.open(where);
-                    var trial = new MoveTrial(environment, plan)) {
+                    var trial = form(environment, plan)) {
                 for (int run = begun.incrementAndGet();
                         run <= runs;
                         run = begun.incrementAndGet()) {
@@ -164,6 +165,11 @@ final class MoveFaultsRun implements Callable<Integer> {
                 }
             }
         }
+    }
+
+    /// One at a time: dozens of nodes that start together would freeze those that already run.
+    private synchronized MoveTrial form(Environment environment, MoveTrial.Plan plan) {
+        return new MoveTrial(environment, plan);
     }
 
     private boolean passes(MoveTrial trial, int run, Mishap mishap) {

@@ -497,6 +497,7 @@ public final class SimNode {
     }
 
     void thaw() {
+        // Every other time; drawing a number would change what each known seed does.
         if (frozen && pending.size() % 2 == 1) {
             // The bus wakes up before the data loop, and takes that for stalled.
             pending.addFirst(new Event.HostStalled(nowMs()));

@@ -160,17 +160,7 @@ class LongValuesTest {
     @Test
     void givenASmallHeap_whenCompressedStringsAreLonger_thenTheyAreStoredOrRefused()
             throws Exception {
-        try (var node =
-                new ServerProcess(
-                        ServerProcess.Kind.DUNLIN,
-                        List.of(
-                                "-Xmx48m",
-                                "-XX:MaxDirectMemorySize=256m",
-                                "-XX:+ExitOnOutOfMemoryError"),
-                        dir,
-                        1000,
-                        "--cluster-enabled",
-                        "no")) {
+        try (var node = withSmallHeap("256m")) {
             TestNodes.await("it answers", 60, node::answers);
             try (var c = new RawConnection(node.port())) {
                 assertThat(
@@ -204,17 +194,7 @@ class LongValuesTest {
     @Test
     void givenASmallHeap_whenAScriptGetsMoreArgumentsThanFit_thenItIsRefusedAndTheClientStays()
             throws Exception {
-        try (var node =
-                new ServerProcess(
-                        ServerProcess.Kind.DUNLIN,
-                        List.of(
-                                "-Xmx48m",
-                                "-XX:MaxDirectMemorySize=1g",
-                                "-XX:+ExitOnOutOfMemoryError"),
-                        dir,
-                        1000,
-                        "--cluster-enabled",
-                        "no")) {
+        try (var node = withSmallHeap("1g")) {
             TestNodes.await("it answers", 60, node::answers);
             try (var c = new RawConnection(node.port())) {
                 c.call(
@@ -231,5 +211,18 @@ class LongValuesTest {
                 }
             }
         }
+    }
+
+    private ServerProcess withSmallHeap(String directMemory) throws Exception {
+        return new ServerProcess(
+                ServerProcess.Kind.DUNLIN,
+                List.of(
+                        "-Xmx48m",
+                        "-XX:MaxDirectMemorySize=" + directMemory,
+                        "-XX:+ExitOnOutOfMemoryError"),
+                dir,
+                1000,
+                "--cluster-enabled",
+                "no");
     }
 }
