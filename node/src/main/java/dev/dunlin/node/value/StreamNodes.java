@@ -20,8 +20,8 @@ final class StreamNodes {
 
     private static final int NO_FLAGS = 0;
 
-    /// What a new node needs besides its header and texts, unless its first entry is very long.
-    private static final int FIRST_FRAME_BYTES = 6;
+    /// What a node with one entry needs at most besides its header and texts.
+    private static final int FIRST_FRAME_BYTES = 13;
 
     private final Allocator allocator;
     private final NodeChain chains;
@@ -246,7 +246,7 @@ final class StreamNodes {
             return chains.isPinned(node) ? move(stream, node, capacity) : node;
         }
         // Room to grow, but not far above the size at which the node is full.
-        long ample = Math.min(capacity + capacity / 2, 2 * bytesMax);
+        long ample = Math.min(capacity + capacity / 2, Math.max(bytesMax, needed + needed / 8));
         return move(stream, node, Math.max(needed, ample));
     }
 
