@@ -9,7 +9,8 @@ import dev.dunlin.node.server.Node;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,10 +22,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: one owner.
 final class ScratchNode implements AutoCloseable {
-    private final int port = freePort();
-    private final int busPort = freePort();
-    private final String password;
     private final Path directory = Files.createTempDirectory("dunlin-warm-up");
+
+    /// Keep its ports until it starts, or another member could be given the same.
+    private final List<Socket> reservations = new ArrayList<>();
+
+    private final int port = reservePort();
+    private final int busPort = reservePort();
+    private final String password;
 
     private @Nullable Node node;
 
@@ -66,6 +71,7 @@ final class ScratchNode implements AutoCloseable {
                                 "--save",
                                 ""));
         words.addAll(options);
+        releasePorts();
         try {
             Settings settings =
                     CommandLine.parse(words, InputStream.nullInputStream()).each().getFirst();
@@ -101,6 +107,7 @@ final class ScratchNode implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        releasePorts();
         if (node != null) {
             node.close();
         }
@@ -112,9 +119,16 @@ final class ScratchNode implements AutoCloseable {
         }
     }
 
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
+    private int reservePort() throws IOException {
+        var socket = new Socket();
+        reservations.add(socket);
+        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        return socket.getLocalPort();
+    }
+
+    private void releasePorts() throws IOException {
+        for (Socket socket : reservations) {
+            socket.close();
         }
     }
 }

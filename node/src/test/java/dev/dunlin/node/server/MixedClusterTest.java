@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
@@ -153,7 +154,7 @@ class MixedClusterTest {
 
     @ParameterizedTest
     @EnumSource(ServerProcess.Kind.class)
-    void givenSlotsWithKeys_whenRedisCliMovesThemToTheOtherKind_thenEveryKeyArrives(
+    void givenSlotsWithKeys_whenRedisCliReshardsFixesAndRebalances_thenEveryKeyArrives(
             ServerProcess.Kind from) throws Exception {
         ServerProcess source = cluster().shardUnder(from).primary();
         ServerProcess target =
@@ -183,12 +184,36 @@ class MixedClusterTest {
 
             assertThat(slots(target)).isEqualTo(slots + 300);
             cluster().awaitWhole();
+            fixOpenSlot(source, target);
+            MixedCluster.redisCli("--cluster", "rebalance", source.address());
+            assertThat(slots(target)).isBetween(5460L, 5463L);
+            cluster().awaitWhole();
             load.awaitWrites(500);
             acknowledged = load.acknowledged();
         }
         assertThat(assertSameData()).isGreaterThan(300);
         assertNothingLost(acknowledged);
         cluster().check();
+    }
+
+    /// Begins a move by hand, and lets redis-cli finish it.
+    private void fixOpenSlot(ServerProcess source, ServerProcess target) throws Exception {
+        String key =
+                IntStream.range(0, 1000)
+                        .mapToObj(i -> "open:" + i)
+                        .filter(name -> source.ask("SET", name, "7").equals("+OK"))
+                        .findFirst()
+                        .orElseThrow();
+        String slot = source.ask("CLUSTER", "KEYSLOT", key).substring(1);
+        assertThat(target.ask("CLUSTER", "SETSLOT", slot, "IMPORTING", source.id()))
+                .isEqualTo("+OK");
+        assertThat(source.ask("CLUSTER", "SETSLOT", slot, "MIGRATING", target.id()))
+                .isEqualTo("+OK");
+
+        MixedCluster.redisCli("--cluster", "fix", source.address(), "--cluster-yes");
+
+        cluster().awaitWhole();
+        assertThat(target.ask("GET", key)).isEqualTo("$7");
     }
 
     /// {@return the new primary of a shard other than that of `source`, after changing its roles}
