@@ -89,6 +89,12 @@ final class MoveFaultsRun implements Callable<Integer> {
     private boolean maxmemory;
 
     @Option(
+            names = "--sync-always",
+            description =
+                    "appendfsync always, so that a killed primary that returns as one must have every write.")
+    private boolean syncAlways;
+
+    @Option(
             names = "--outage",
             paramLabel = "MS",
             description = "How long a pause or a partition lasts. Default: 10000.")
@@ -139,7 +145,8 @@ final class MoveFaultsRun implements Callable<Integer> {
         runs = runs == 0 ? matrix.size() : runs;
         say(runs + " runs of " + matrix.size() + " combinations, seed " + seed);
         var plan =
-                new MoveTrial.Plan(server, nodeTimeoutMs, Duration.ofMillis(outageMs), maxmemory);
+                new MoveTrial.Plan(
+                        server, nodeTimeoutMs, Duration.ofMillis(outageMs), maxmemory, syncAlways);
         try (var threads = Executors.newFixedThreadPool(clusters)) {
             IntStream.range(0, clusters)
                     .mapToObj(_ ->
@@ -219,7 +226,7 @@ final class MoveFaultsRun implements Callable<Integer> {
                                 violated.get(),
                                 passed.stream().filter(MoveTrial.Result::moved).count()));
         say(
-                "%d writes acknowledged; %d of them, which no replica had confirmed, were lost in failovers"
+                "%d writes acknowledged; %d of them, which no replica had confirmed, were lost with their primary"
                         .formatted(
                                 passed.stream().mapToInt(MoveTrial.Result::acknowledged).sum(),
                                 passed.stream().mapToInt(MoveTrial.Result::excused).sum()));

@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /// Unique elements that clients have appended to lists, and the rules for what the lists hold in the end.
 ///
 /// None may be there twice, and none that was refused. One that was acknowledged must be there, with the exception that every
-/// failover has: the node that acknowledged it was replaced before its replica had confirmed it.
+/// failover has: the node that acknowledged it was replaced before its replica had confirmed it. With `appendfsync everysec`, the same goes for a node that
+/// was killed: what it acknowledges while it syncs is not in its file yet (ADR 12).
 ///
 /// Thread: any.
 final class Appends {
@@ -31,8 +33,15 @@ final class Appends {
 
     private final Queue<Append> appends = new ConcurrentLinkedQueue<>();
 
+    private final Set<Append> unsynced = ConcurrentHashMap.newKeySet();
+
     void add(String element, String node, Fate fate) {
         appends.add(new Append(element, node, fate));
+    }
+
+    /// Notes that a node may not have in its file what it has acknowledged so far.
+    void killedUnsynced(String node) {
+        appends.stream().filter(append -> append.node.equals(node)).forEach(unsynced::add);
     }
 
     long replicated() {
@@ -51,7 +60,9 @@ final class Appends {
             int count = counts.getOrDefault(append.element, 0);
             boolean promised = append.fate == Fate.ACKNOWLEDGED || append.fate == Fate.REPLICATED;
             acknowledged += promised ? 1 : 0;
-            if (count == 0 && append.fate == Fate.ACKNOWLEDGED && replaced.contains(append.node)) {
+            if (count == 0
+                    && append.fate == Fate.ACKNOWLEDGED
+                    && (replaced.contains(append.node) || unsynced.contains(append))) {
                 excused++;
             } else if (count > (append.fate == Fate.REFUSED ? 0 : 1) || (promised && count == 0)) {
                 violations.add(append + " is there " + count + " times");

@@ -41,11 +41,16 @@ public final class MoveTrial implements AutoCloseable {
     ///
     /// @param outage how long a pause or a partition lasts
     /// @param maxmemory whether source and target are full, and evict keys
+    /// @param syncAlways whether `appendfsync` is `always`, and not `everysec`
     public record Plan(
-            ServerUnderTest server, long nodeTimeoutMs, Duration outage, boolean maxmemory) {}
+            ServerUnderTest server,
+            long nodeTimeoutMs,
+            Duration outage,
+            boolean maxmemory,
+            boolean syncAlways) {}
 
     /// @param moved whether the target's shard has the slots in the end
-    /// @param excused acknowledged writes that a failover has lost before a replica had them
+    /// @param excused acknowledged writes that were lost with their primary before a replica had them
     public record Result(boolean moved, int acknowledged, int excused, List<String> violations) {}
 
     private final Plan plan;
@@ -69,6 +74,8 @@ public final class MoveTrial implements AutoCloseable {
                         "yes",
                         "appendonly",
                         "yes",
+                        "appendfsync",
+                        plan.syncAlways ? "always" : "everysec",
                         "cluster-slot-migration-log-max-len",
                         "2",
                         "maxmemory-policy",
@@ -98,11 +105,11 @@ public final class MoveTrial implements AutoCloseable {
             }
             require(awaitWrites(appends), "no writes before the move");
             begin(before, mishap);
-            disturb(
-                    before.owner().primary().node(),
-                    victim(before, mishap.victim(), replaced),
-                    mishap.harm(),
-                    random);
+            ChaosNode victim = victim(before, mishap.victim(), replaced);
+            disturb(before.owner().primary().node(), victim, mishap.harm(), random);
+            if (victim != null && mishap.harm() == Mishap.Harm.KILL && !plan.syncAlways) {
+                appends.killedUnsynced(victim.name());
+            }
             if (starter != null) {
                 starter.await(SETTLING);
             }

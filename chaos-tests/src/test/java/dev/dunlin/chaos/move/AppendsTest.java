@@ -4,7 +4,9 @@ package dev.dunlin.chaos.move;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,5 +32,19 @@ class AppendsTest {
                 appends.judge(Collections.nCopies(times, "a"), replaced ? Set.of("n1") : Set.of());
 
         assertThat(judgement.violations()).hasSize(violations);
+    }
+
+    @Test
+    void givenAKilledNode_whenWritesAreMissing_thenOnlyItsEarlierUnconfirmedOnesAreExcused() {
+        var appends = new Appends();
+        appends.add("before", "n1", Appends.Fate.ACKNOWLEDGED);
+        appends.add("confirmed", "n1", Appends.Fate.REPLICATED);
+        appends.add("elsewhere", "n2", Appends.Fate.ACKNOWLEDGED);
+        appends.killedUnsynced("n1");
+        appends.add("after", "n1", Appends.Fate.ACKNOWLEDGED);
+
+        assertThat(appends.judge(List.of(), Set.of()).violations())
+                .hasSize(3)
+                .noneMatch(violation -> violation.contains("before"));
     }
 }
