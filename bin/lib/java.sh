@@ -111,7 +111,7 @@ record_cache() (
   ! is_current || return 0
   [ ! -t 2 ] || echo "$program: preparing for fast starts (once) ..." >&2
   rm -f "$cache"
-  # Each takes about 40 MB. Two others stay, for those who switch between versions.
+  # Each takes about 45 MB. Two others stay, for those who switch between versions.
   # shellcheck disable=SC2012
   ls -t "$stem"-*.aot 2>/dev/null | tail -n +3 | while IFS= read -r old; do rm -f "$old"; done
   if ! "$java_home/bin/java" -XX:AOTCacheOutput="$stem.new" -Xlog:aot=off -Xlog:cds=off -cp "$class_path" "$@" </dev/null >"$stem.log" 2>&1 ||

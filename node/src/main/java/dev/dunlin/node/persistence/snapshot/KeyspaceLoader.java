@@ -29,6 +29,7 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Adds the content of an RDB file to the keyspace, batch by batch.
@@ -213,15 +214,19 @@ public final class KeyspaceLoader {
     }
 
     private void put(LoadStep.Key key, int kind, byte[] value) {
+        put(key, kind, value.length, target -> Memory.copyIn(value, 0, target, value.length));
+    }
+
+    /// @param writer writes the value to the address that it is given
+    private void put(LoadStep.Key key, int kind, int valueBytes, LongConsumer writer) {
         withKey(
                 key,
                 true,
                 (database, slot, address, bytes, hash) -> {
                     int ref =
                             database.insert(
-                                    slot, address, bytes, hash, kind, value.length, expiry(key));
-                    long entry = keyspace.allocator().address(ref);
-                    Memory.copyIn(value, 0, Entry.value(entry), value.length);
+                                    slot, address, bytes, hash, kind, valueBytes, expiry(key));
+                    writer.accept(Entry.value(keyspace.allocator().address(ref)));
                 });
     }
 
@@ -253,21 +258,8 @@ public final class KeyspaceLoader {
             long pack = allocator.address(scratch);
             Memory.copyIn(listpack, 0, pack, listpack.length);
             Pack.fromListpack(pack);
-            withKey(
-                    key,
-                    true,
-                    (database, slot, address, bytes, hash) -> {
-                        int ref =
-                                database.insert(
-                                        slot,
-                                        address,
-                                        bytes,
-                                        hash,
-                                        ValueKind.HASH_LISTPACK,
-                                        Pack.bytes(pack),
-                                        expiry(key));
-                        Memory.copy(pack, Entry.value(allocator.address(ref)), Pack.bytes(pack));
-                    });
+            int bytes = Pack.bytes(pack);
+            put(key, ValueKind.HASH_LISTPACK, bytes, target -> Memory.copy(pack, target, bytes));
         } finally {
             allocator.free(scratch);
         }
