@@ -39,7 +39,10 @@ public sealed interface ClusterCommand {
     /// Makes this node the owner of all of `slots` at once, because it has copies of their keys and `source` has stopped serving them.
     ///
     /// @param epochMax the newest configEpoch under which it may claim them
-    record TakeSlots(SlotSet slots, String source, long epochMax) implements ClusterCommand {}
+    record TakeSlots(SlotSet slots, String source, long epochMax) implements ClusterCommand {
+        /// How far `epochMax` lies ahead of the epoch in which the node has agreed to take the slots.
+        public static final long EPOCHS_AHEAD = 1000;
+    }
 
     /// Lets this node's claim to its slots win over one that another node may have made, without this node having heard of it.
     ///

@@ -50,4 +50,23 @@ final class Core {
     void debug(String text) {
         outbox.note(Effect.Severity.DEBUG, text);
     }
+
+    /// {@return whether we have voted for a replica of `primary` that may have won without our knowing}
+    boolean mayBeReplaced(Node primary) {
+        if (primary.votedFor == null || nowMs >= primary.voteMayWinUntilMs) {
+            return false;
+        }
+        Node heir = table.find(primary.votedFor);
+        return heir != null && heir.isReplica();
+    }
+
+    /// {@return the epoch above which `claimant` wins slots of `owner`} Another shard must beat an undecided election too, or it would serve them
+    /// only until the winner takes them back.
+    long epochToBeat(Node owner, Node claimant) {
+        boolean contested =
+                mayBeReplaced(owner)
+                        && !claimant.id().equals(owner.votedFor)
+                        && !ClusterTable.sameShard(owner, claimant);
+        return contested ? Math.max(owner.configEpoch, owner.votedEpoch) : owner.configEpoch;
+    }
 }

@@ -328,7 +328,9 @@ final class FailoverElection {
     }
 
     private void request(Node primary) {
-        core.table.raiseCurrentEpoch(core.table.currentEpoch() + 1);
+        // The target of a move may still claim slots of ours, and must lose then (ADR 21).
+        long step = core.status.movingSlots() ? 2 * ClusterCommand.TakeSlots.EPOCHS_AHEAD : 1;
+        core.table.raiseCurrentEpoch(core.table.currentEpoch() + step);
         epoch = core.table.currentEpoch();
         decidedMs = core.nowMs;
         requestedMs = NOT_YET;

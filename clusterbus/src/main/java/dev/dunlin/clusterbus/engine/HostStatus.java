@@ -11,7 +11,13 @@ import org.jspecify.annotations.Nullable;
 ///     about a former primary is ignored
 /// @param link state of the replication link
 /// @param sinceMs time of the last byte from the primary when the link is up, of its loss when it is down
-public record HostStatus(long offset, @Nullable NodeId primary, Link link, long sinceMs) {
+/// @param movingSlots whether a replica's data set says that its primary is moving whole slots
+public record HostStatus(
+        long offset, @Nullable NodeId primary, Link link, long sinceMs, boolean movingSlots) {
+    public HostStatus(long offset, @Nullable NodeId primary, Link link, long sinceMs) {
+        this(offset, primary, link, sinceMs, false);
+    }
+
     /// State of a replication link.
     public enum Link {
         /// There is none, or it was not up since the node started. The data may be of any age.

@@ -44,9 +44,9 @@ final class LeaseGrants {
         for (int slot = others.next(0); slot >= 0; slot = others.next(slot + 1)) {
             Node owner = core.table.owner(slot);
             if (owner != null
-                    && owner != core.myself()
+                    && (owner != core.myself() || core.mayBeReplaced(owner))
                     && !core.table.isUnclaimed(slot)
-                    && owner.configEpoch >= header.configEpoch()) {
+                    && core.epochToBeat(owner, asker) >= header.configEpoch()) {
                 return true;
             }
         }

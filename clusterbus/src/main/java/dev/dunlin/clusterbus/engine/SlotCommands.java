@@ -178,6 +178,9 @@ final class SlotCommands {
                 return CommandResult.error("Slots are no longer owned by source node");
             }
         }
+        if (source != null && core.mayBeReplaced(source)) {
+            return CommandResult.error("The source node is being replaced");
+        }
         if (core.table.maxEpoch() >= command.epochMax()) {
             return CommandResult.error("The epochs of the cluster have changed too much");
         }

@@ -65,7 +65,7 @@ final class SlotOwnership {
         SlotSet others = slots.minus(claimant.slots());
         for (int slot = others.next(0); slot >= 0; slot = others.next(slot + 1)) {
             Node owner = table.owner(slot);
-            long ownerEpoch = owner == null ? 0 : owner.configEpoch;
+            long ownerEpoch = owner == null ? 0 : core.epochToBeat(owner, claimant);
             switch (decide(owner == claimant, table.isUnclaimed(slot), ownerEpoch, epoch)) {
                 case CONFIRMED, REFUSED -> {}
                 case WON -> {

@@ -32,6 +32,11 @@ public record ClusterSide(Supplier<@Nullable ClusterMember> seat, BooleanSupplie
         return hasJoined() && view().isPrimary() && mayChange.getAsBoolean() ? view() : null;
     }
 
+    /// {@return whether no replica can have been elected in this node's place yet: it has its lease, and has not paused for a failover}
+    boolean isUndisputed() {
+        return viewOfPrimary() != null && member().mayServe();
+    }
+
     /// {@return milliseconds of a clock that never goes back}
     long clockMs() {
         return member().bus().clock().nowMs();

@@ -32,9 +32,6 @@ final class SlotReceivers {
 
     private static final long REPLICAS_REST_MS_MAX = 1000;
 
-    /// How many epochs may be taken in the cluster between a preparation and the claim.
-    private static final long EPOCHS_AHEAD = 1000;
-
     private static final String LOST_SOURCE =
             "Connection lost to source. Check CLUSTER GETSLOTMIGRATIONS on the source node for more"
                     + " information.";
@@ -174,7 +171,8 @@ final class SlotReceivers {
                 client,
                 REPLICAS_MS_MAX,
                 () -> {
-                    long epochMax = cluster.view().currentEpoch() + EPOCHS_AHEAD;
+                    long epochMax =
+                            cluster.view().currentEpoch() + ClusterCommand.TakeSlots.EPOCHS_AHEAD;
                     receiver.rules().prepared(epochMax, cluster.clockMs());
                     receiver.progress(loop.nowMs());
                     return reply -> reply.integer(epochMax);

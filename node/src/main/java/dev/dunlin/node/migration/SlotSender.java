@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +35,7 @@ final class SlotSender implements TargetLink.Listener {
 
     private final NodeLoop loop;
     private final CommandContext context;
-    private final LongSupplier clockMs;
+    private final ClusterSide cluster;
     private final Runnable onProgress;
     private final SlotSet slots;
     private final List<SlotRange> ranges;
@@ -51,14 +50,13 @@ final class SlotSender implements TargetLink.Listener {
 
     private @Nullable Runnable halted;
 
-    /// @param clockMs a clock that never goes back
     /// @param onProgress called when the state has changed
     /// @param credentials the arguments of AUTH; empty when none are needed
     /// @param nameBytesMax how much memory the names of changed keys may take
     SlotSender(
             NodeLoop loop,
             CommandContext context,
-            LongSupplier clockMs,
+            ClusterSide cluster,
             Runnable onProgress,
             MoveRecord record,
             List<SlotRange> ranges,
@@ -68,7 +66,7 @@ final class SlotSender implements TargetLink.Listener {
             long nameBytesMax) {
         this.loop = loop;
         this.context = context;
-        this.clockMs = clockMs;
+        this.cluster = cluster;
         this.onProgress = onProgress;
         this.record = record;
         this.ranges = ranges;
@@ -91,7 +89,7 @@ final class SlotSender implements TargetLink.Listener {
     }
 
     void start(ChannelFactory<Channel> sockets, ClusterView view) {
-        rules.connecting(clockMs.getAsLong());
+        rules.connecting(cluster.clockMs());
         NodeView node = view.node(target());
         if (node == null) {
             rules.notConnected("target node not found");
@@ -120,7 +118,7 @@ final class SlotSender implements TargetLink.Listener {
         rules.look(
                 SlotOwner.of(view, slots, target()),
                 view.lease().confirmedSinceMs(),
-                clockMs.getAsLong());
+                cluster.clockMs());
         progress();
     }
 
@@ -136,7 +134,7 @@ final class SlotSender implements TargetLink.Listener {
                         record.slots(),
                         target(),
                         state.word(),
-                        rules.heldMs(clockMs.getAsLong()),
+                        rules.heldMs(cluster.clockMs()),
                         rules.message());
                 close();
             }
@@ -175,11 +173,11 @@ final class SlotSender implements TargetLink.Listener {
         record.heard(loop.nowMs());
         record.bytesUnderWay(0);
         if (copy.hasLong() && !rules.state().isLast()) {
-            rules.progressed(clockMs.getAsLong());
+            rules.progressed(cluster.clockMs());
             send(copy::continueLong);
             progress();
         } else {
-            rules.answered(number, clockMs.getAsLong());
+            rules.answered(number, cluster.clockMs());
             proceed();
         }
     }
@@ -206,7 +204,13 @@ final class SlotSender implements TargetLink.Listener {
             halted = this::proceed;
             return;
         }
-        SlotExport.Step step = rules.next(copy.changedKeys(), clockMs.getAsLong());
+        if (state == SlotExport.State.HOLDING && !cluster.isUndisputed()) {
+            // The target may have been prepared after an election, and would then outbid its
+            // winner.
+            loop.timer(PAUSE_MS, this::proceed);
+            return;
+        }
+        SlotExport.Step step = rules.next(copy.changedKeys(), cluster.clockMs());
         progress();
         if (rules.state() != state && haltAt.equals(rules.state().word())) {
             halted = () -> carryOut(step);

@@ -101,7 +101,7 @@ final class SlotSenders implements KeyChanges {
                 new SlotSender(
                         loop,
                         context,
-                        cluster::clockMs,
+                        cluster,
                         this::progressed,
                         record,
                         order.ranges(),

@@ -144,7 +144,8 @@ final class ClusterOrders implements ClusterMember.Orders {
                         link,
                         link == HostStatus.Link.UP
                                 ? replication.linkHeardMs()
-                                : replication.linkDownSinceMs()));
+                                : replication.linkDownSinceMs(),
+                        !keyspace.moving().slots().isEmpty()));
     }
 
     private HostStatus.Link link() {

@@ -331,4 +331,44 @@ class SlotMigrationTest {
         TestNodes.await("copies are deleted", 20, () -> size(heir) == 0);
         TestNodes.await("everywhere", 20, () -> size(target) == 0);
     }
+
+    @Test
+    void givenASourceThatIsBeingReplaced_whenAMoveIsUnderWay_thenItsHeirKeepsTheSlots()
+            throws Exception {
+        startPrimaries("repl-diskless-sync-delay", "0");
+        Node source = nodes.get(0);
+        Node target = nodes.get(1);
+        int keys = size(source);
+        Node heir = TestNodes.clustered(dir.resolve("replica"), options());
+        nodes.add(heir);
+        TestNodes.ask(heir, "CLUSTER", "MEET", "127.0.0.1", Integer.toString(source.port()));
+        TestNodes.await(
+                "it knows the source",
+                20,
+                () -> TestNodes.ask(heir, "CLUSTER", "REPLICATE", id(source)).equals("+OK"));
+        TestNodes.await("it follows", 30, () -> TestNodes.ask(heir, "ROLE").contains("$connected"));
+        TestNodes.await(
+                "all know that",
+                30,
+                () ->
+                        nodes.stream()
+                                .allMatch(node ->
+                                        TestNodes.ask(node, "CLUSTER", "NODES").contains("slave")));
+
+        // A manual failover begins with such a pause.
+        moveHalfway(source, target);
+        TestNodes.ask(source, "CLIENT", "PAUSE", "60000", "WRITE");
+        haltAt(source, "off");
+        TestNodes.await("the move fails", 20, () -> state(source).equals("failed"));
+        TestNodes.ask(source, "CLIENT", "UNPAUSE");
+        TestNodes.await("copies are deleted", 20, () -> size(target) == 0);
+
+        moveHalfway(source, target);
+        assertThat(TestNodes.ask(heir, "CLUSTER", "FAILOVER")).isEqualTo("+OK");
+        TestNodes.await(
+                "it takes over", 20, () -> TestNodes.ask(heir, "ROLE").startsWith("[$master"));
+        assertThat(TestNodes.ask(heir, "CLUSTER", "INFO"))
+                .containsPattern("cluster_my_epoch:[0-9]{4}");
+        assertThat(size(heir)).isEqualTo(keys);
+    }
 }

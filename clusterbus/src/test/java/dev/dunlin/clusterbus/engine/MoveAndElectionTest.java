@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.clusterbus.wire.Fail;
+import dev.dunlin.clusterbus.wire.FailoverAuthAck;
+import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
+import dev.dunlin.clusterbus.wire.Pong;
+import org.junit.jupiter.api.Test;
+
+/// Node 2 gives slots away while a replica is elected in its place. Only one of the two claimants may ever serve them.
+class MoveAndElectionTest {
+    private static final SlotSet MOVING = EngineHarness.slots(6000, 6999);
+
+    private static void sourceFails(EngineHarness harness) {
+        harness.peer(2).silent = true;
+        harness.says(3, new Fail(harness.peer(3).header(), EngineHarness.id(2)));
+    }
+
+    /// {@return a primary that has voted for replica 5 in epoch 50}
+    private static EngineHarness voter() {
+        var harness = EngineHarness.primary();
+        harness.runFor(500);
+        sourceFails(harness);
+        harness.peer(5).currentEpoch = 50;
+        harness.says(5, new FailoverAuthRequest(harness.peer(5).header()));
+        assertThat(harness.sentTo(5, FailoverAuthAck.class)).hasSize(1);
+        return harness;
+    }
+
+    /// Node 3 claims the slots under epoch 4. Returns whether its lease is confirmed.
+    private static boolean targetMayServe(EngineHarness harness) {
+        var target = harness.peer(3);
+        target.slots = target.slots.union(MOVING);
+        target.configEpoch = 4;
+        target.currentEpoch = 4;
+        harness.says(3, target.pong());
+        harness.clear();
+        harness.pings(3);
+        return harness.answeredTo(3, Pong.class).getFirst().gossip().entries().stream()
+                .noneMatch(entry -> entry.node().equals(target.id));
+    }
+
+    @Test
+    void givenAVoteForTheHeir_whenAskedToTakeTheSlots_thenTheTargetRefuses() {
+        assertThat(
+                        voter().command(
+                                        new ClusterCommand.TakeSlots(
+                                                MOVING, EngineHarness.id(2).value(), 1003)))
+                .isEqualTo(CommandResult.error("The source node is being replaced"));
+    }
+
+    @Test
+    void givenAVoteForTheHeir_whenTheTargetHasAnOlderClaim_thenItWaitsUntilTheVoteCannotWin() {
+        var harness = voter();
+        assertThat(targetMayServe(harness)).isFalse();
+
+        harness.runFor(EngineHarness.config().electionTimeoutMs());
+
+        assertThat(targetMayServe(harness)).isTrue();
+    }
+
+    @Test
+    void givenAVoteForTheHeir_whenItWinsOnlyTheOtherSlots_thenTheTargetMayServe() {
+        var harness = voter();
+        var heir = harness.peer(5);
+        heir.primary = null;
+        heir.configEpoch = 50;
+        heir.slots = heir.slots.minus(MOVING);
+        harness.pings(5);
+
+        assertThat(targetMayServe(harness)).isTrue();
+    }
+
+    @Test
+    void givenMovingSlots_whenTheHeirAsksForVotes_thenItsEpochIsAboveAnyOfTheTarget() {
+        var harness = EngineHarness.replica();
+        long epochMax = harness.view.currentEpoch() + ClusterCommand.TakeSlots.EPOCHS_AHEAD;
+        harness.step(
+                new Event.HostReported(
+                        new HostStatus(
+                                100, EngineHarness.id(2), HostStatus.Link.UP, harness.nowMs, true),
+                        harness.nowMs));
+
+        sourceFails(harness);
+
+        assertThat(harness.sentTo(3, FailoverAuthRequest.class).getFirst().header().currentEpoch())
+                .isGreaterThan(epochMax);
+    }
+}
