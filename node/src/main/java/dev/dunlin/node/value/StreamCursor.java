@@ -124,7 +124,6 @@ public final class StreamCursor {
     ///
     /// @return false when there is none
     public boolean next() {
-
         while (node != Allocator.NULL) {
             if (!readNext()) {
                 leaveNode();
