@@ -22,8 +22,12 @@ class ReplicationInfoTest {
     }
 
     private static String info(FakeNode node) throws Exception {
+        return info(node, ReplicationInfo.DEFAULTS);
+    }
+
+    private static String info(FakeNode node, ReplicationInfo section) throws Exception {
         StringBuilder text = new StringBuilder();
-        node.run(replication -> ReplicationInfo.DEFAULTS.write(text, replication, node.nowMs()));
+        node.run(replication -> section.write(text, replication, node.nowMs()));
         return text.toString();
     }
 
@@ -66,11 +70,10 @@ class ReplicationInfoTest {
                             "connected_slaves:1\r\nslave0:ip=127\\.0\\.0\\.1,port="
                                     + redis.port()
                                     + ",state=online,offset=\\d+,lag=\\d\r\n");
-            StringBuilder withMinimum = new StringBuilder();
-            node.run(replication ->
-                    new ReplicationInfo(100, true, true, "no-failover", 10)
-                            .write(withMinimum, replication, node.nowMs()));
-            assertThat(withMinimum).contains("\r\nmin_slaves_good_slaves:1\r\n");
+            var withMinimum = new ReplicationInfo(100, true, true, "no-failover", 10);
+            Await.until(
+                    "it counts, once it has acknowledged",
+                    () -> info(node, withMinimum).contains("\r\nmin_slaves_good_slaves:1\r\n"));
         }
     }
 }
