@@ -27,6 +27,7 @@ class SentinelTest {
         return new ServerProcess(Kind.DUNLIN, dir, 1000, "--cluster-enabled", "no");
     }
 
+    /// A Sentinel pings once a second. With a limit that short, it now and then takes a healthy node for dead.
     private Process sentinel(int port, int primary) throws IOException {
         Path file = dir.resolve("sentinel.conf");
         Files.writeString(
@@ -36,8 +37,8 @@ class SentinelTest {
                 bind 127.0.0.1
                 dir %s
                 sentinel monitor pair 127.0.0.1 %d 1
-                sentinel down-after-milliseconds pair 1000
-                sentinel failover-timeout pair 6000
+                sentinel down-after-milliseconds pair 4000
+                sentinel failover-timeout pair 12000
                 """
                         .formatted(port, dir, primary));
         return new ProcessBuilder("redis-server", file.toString(), "--sentinel")
@@ -84,6 +85,12 @@ class SentinelTest {
                         "the old primary follows",
                         40,
                         () -> holds(() -> primary.ask("GET", "b").equals("$2")));
+            } catch (AssertionError e) {
+                throw new AssertionError(
+                        Files.readString(dir.resolve("sentinel.log"))
+                                + primary.log()
+                                + replica.log(),
+                        e);
             } finally {
                 sentinel.destroy();
                 assertThat(sentinel.waitFor(10, TimeUnit.SECONDS)).isTrue();
