@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class WarmUp {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final String VARIABLE = "DUNLIN_WARM_UP_MS";
-    private static final long DEFAULT_MS = 2000;
+    private static final long DEFAULT_MS = 1500;
     private static final long MS_MAX = 60_000;
 
     private final long lengthMs;
