@@ -4,6 +4,7 @@ package dev.dunlin.node.loop;
 import dev.dunlin.clusterbus.SteadyClock;
 import dev.dunlin.clusterbus.model.Invariant;
 import io.netty.channel.EventLoop;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -243,9 +244,17 @@ public final class NodeLoop {
         pauseListener = onPause;
     }
 
-    /// Runs `task` on the loop and waits for it. Any thread but the loop's.
-    public void call(Runnable task) {
-        eventLoop.submit(task).awaitUninterruptibly();
+    /// Runs `steps` on the loop, with nothing in between, and waits for them. One that fails is logged, and the others still run. Any thread but the loop's.
+    public void callAll(Runnable... steps) {
+        eventLoop.submit(() -> List.of(steps).forEach(NodeLoop::runLogged)).awaitUninterruptibly();
+    }
+
+    private static void runLogged(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException | Error e) {
+            LOG.error("a step has failed", e);
+        }
     }
 
     /// {@return milliseconds of [#clock] at the start of this turn, for durations and deadlines; on the loop}

@@ -94,6 +94,7 @@ public final class ReplicationLog implements AutoCloseable {
     private Runnable onRoom = () -> {};
 
     private boolean following;
+    private boolean abandoned;
     private boolean active;
     private int streamDb = NO_DB;
 
@@ -500,13 +501,20 @@ public final class ReplicationLog implements AutoCloseable {
 
     /// Lets readers see what was written. Called once per turn of the loop, before replies are sent.
     public void publish() {
-        if (published != offset()) {
+        if (published != offset() && !abandoned) {
             Invariant.check(!inUnit && openBulks == 0, "no command is open");
             published = offset();
             for (LogReader reader : readers) {
                 reader.wake();
             }
         }
+    }
+
+    /// Readers get nothing beyond what is published. For a node that ends in the middle of its work: the rest may be half a
+    /// command or half a transaction, and no client was told of it.
+    public void abandon() {
+        abandoned = true;
+        active = false;
     }
 
     /// Applies the readers' limits over time; called at each tick.
@@ -573,7 +581,7 @@ public final class ReplicationLog implements AutoCloseable {
     }
 
     private void updateActive() {
-        active = keepsBytes() && !following;
+        active = keepsBytes() && !following && !abandoned;
         if (!keepsBytes()) {
             releaseChunks();
         } else if (tail == null) {

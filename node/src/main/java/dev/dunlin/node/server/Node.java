@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.node.client.BusyClients;
@@ -95,6 +97,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -214,6 +217,7 @@ public final class Node implements AutoCloseable, NodeServices {
         var writeLog = new LogWriter(log);
         runner = new CommandRunner(commands, context, guards, writeLog);
         loop.onBroken(() -> {
+            log.abandon();
             clients.close();
             stop.run();
         });
@@ -828,17 +832,18 @@ public final class Node implements AutoCloseable, NodeServices {
     private void closeAll() {
         seat.close();
         server.close();
-        var written = new CompletableFuture<String>();
-        loop.call(() -> {
-            clients.close();
-            slotMoves.close();
-            persistence.close();
-            appendOnly.close().thenAccept(written::complete);
-            replication.close();
-        });
+        var written =
+                new AtomicReference<>(CompletableFuture.completedFuture("it could not be closed"));
+        loop.callAll(
+                clients::close,
+                slotMoves::close,
+                persistence::close,
+                () -> written.set(appendOnly.close()),
+                replication::close);
         // A disk that hangs, or a loop that has ended, must not keep the node from closing.
         String problem =
-                written.completeOnTimeout(
+                requireNonNull(written.get())
+                        .completeOnTimeout(
                                 "not written in time", LAST_WRITE_SECONDS, TimeUnit.SECONDS)
                         .join();
         if (!problem.isEmpty()) {

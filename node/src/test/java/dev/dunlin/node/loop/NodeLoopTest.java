@@ -35,7 +35,7 @@ class NodeLoopTest {
                         .isTrue();
             }
             free.acquire(inFlight);
-            loop.call(() -> {});
+            loop.callAll(() -> {});
         } finally {
             group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }

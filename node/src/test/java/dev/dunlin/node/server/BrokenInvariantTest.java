@@ -10,8 +10,10 @@ import dev.dunlin.node.loop.NodeLoop;
 import io.netty.channel.DefaultEventLoop;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +26,11 @@ class BrokenInvariantTest {
     private final CountDownLatch ended = new CountDownLatch(1);
 
     private Node start() throws Exception {
-        return TestNodes.start(dir, ended::countDown, "enable-debug-command", "yes");
+        Node node =
+                TestNodes.start(
+                        dir, ended::countDown, "enable-debug-command", "yes", "appendonly", "yes");
+        node.ready().get(60, TimeUnit.SECONDS);
+        return node;
     }
 
     @Test
@@ -51,6 +57,38 @@ class BrokenInvariantTest {
     }
 
     @Test
+    void givenHalfATransaction_whenTheNodeEnds_thenItsFileHasNothingOfIt() throws Exception {
+        assertOnlyAnsweredWritesStay((_, client) ->
+                client.send("MULTI\r\nSET b 1\r\nSET c 1\r\nDEBUG PANIC\r\nSET d 1\r\nEXEC\r\n"));
+    }
+
+    @Test
+    void givenHalfACommandInTheLog_whenTheNodeEnds_thenItClosesItsFileWithoutDelay()
+            throws Exception {
+        assertOnlyAnsweredWritesStay((node, _) ->
+                node.offer(() -> {
+                    node.replication().log().startCommand(0, 3);
+                    throw Invariant.broken("no memory for the log");
+                }));
+    }
+
+    private void assertOnlyAnsweredWritesStay(BiConsumer<Node, RawConnection> breaking)
+            throws Exception {
+        try (Node node = start();
+                var client = new RawConnection(node.port())) {
+            assertThat(client.call("SET", "a", "1")).isEqualTo("+OK");
+            breaking.accept(node, client);
+            assertThat(ended.await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(CompletableFuture.runAsync(node::close))
+                    .succeedsWithin(30, TimeUnit.SECONDS);
+        }
+        try (Node node = start()) {
+            assertThat(TestNodes.ask(node, "GET", "a")).isEqualTo("$1");
+            assertThat(TestNodes.ask(node, "DBSIZE")).isEqualTo(":1");
+        }
+    }
+
+    @Test
     void givenWorkBetweenCommands_whenItBreaksAnInvariant_thenTheNodeEnds() throws Exception {
         var loop = new NodeLoop(new DefaultEventLoop());
         try {
@@ -61,6 +99,22 @@ class BrokenInvariantTest {
             });
 
             assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            loop.eventLoop().shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
+        }
+    }
+
+    @Test
+    void givenTheStepsThatCloseANode_whenOneFails_thenTheOthersStillRun() {
+        var loop = new NodeLoop(new DefaultEventLoop());
+        try {
+            loop.callAll(
+                    () -> {
+                        throw Invariant.broken("one and one is three");
+                    },
+                    ended::countDown);
+
+            assertThat(ended.getCount()).isZero();
         } finally {
             loop.eventLoop().shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
         }

@@ -67,7 +67,13 @@ class ReplicationShortageTest {
                     assertThat(primary.log() + replica.log()).contains(Shortage.MESSAGE);
                 } catch (AssertionError | UncheckedIOException e) {
                     System.out.println("primary:\n" + primary.log() + "replica:\n" + replica.log());
-                    throw new AssertionError(e.getMessage() + "\nprimary: " + stateOf(primary) + "\nreplica: " + stateOf(replica), e);
+                    throw new AssertionError(
+                            e.getMessage()
+                                    + "\nprimary: "
+                                    + stateOf(primary)
+                                    + "\nreplica: "
+                                    + stateOf(replica),
+                            e);
                 }
             }
         }
@@ -157,16 +163,24 @@ class ReplicationShortageTest {
     }
 
     /// The failures are not the same twice, so a report has to say all that is known.
-private static String stateOf(ServerProcess node) {
- try {
-  return node.ask("INFO", "persistence", "replication").lines().filter(line -> line.matches(".*(loading|progress|scheduled|status|offset|state=).*")).toList()
-    + " " + digest(node) + " " + node.log().lines().filter(line -> line.startsWith("no memory")).toList();
- } catch (UncheckedIOException e) {
-  return (node.hasEnded() ? "has ended: " : "does not answer: ") + e.getMessage();
- }
-}
+    private static String stateOf(ServerProcess node) {
+        try {
+            return node.ask("INFO", "persistence", "replication")
+                            .lines()
+                            .filter(line ->
+                                    line.matches(
+                                            ".*(loading|progress|scheduled|status|offset|state=).*"))
+                            .toList()
+                    + " "
+                    + digest(node)
+                    + " "
+                    + node.log().lines().filter(line -> line.startsWith("no memory")).toList();
+        } catch (UncheckedIOException e) {
+            return (node.hasEnded() ? "has ended: " : "does not answer: ") + e.getMessage();
+        }
+    }
 
-private static String digest(ServerProcess node) {
+    private static String digest(ServerProcess node) {
         return node.ask("DEBUG", "DIGEST");
     }
 }
