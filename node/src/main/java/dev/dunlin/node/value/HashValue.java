@@ -8,6 +8,7 @@ import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.resp.Decimal;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -385,14 +386,10 @@ public final class HashValue extends OpenValue<HashValue> {
 
     /// Same as [#expire(long, int, long)], but for a field in an array. Does nothing when the field is not there.
     public void expire(byte[] field, long atMs) {
-        int copy = allocator.allocate(Math.max(1, field.length));
-        try {
-            Memory.copyIn(field, 0, allocator.address(copy), field.length);
-            if (find(allocator.address(copy), field.length)) {
-                expire(allocator.address(copy), field.length, atMs);
+        try (var copy = new NativeCopy(allocator, field)) {
+            if (find(copy.address(), field.length)) {
+                expire(copy.address(), field.length, atMs);
             }
-        } finally {
-            allocator.free(copy);
         }
     }
 

@@ -8,6 +8,7 @@ import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.offheap.NativeCopy;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
@@ -307,14 +308,8 @@ public final class SetValue extends OpenValue<SetValue> {
     ///
     /// @return whether it is new
     public boolean add(byte[] member) {
-        // All methods here expect members in native memory.
-        int block = allocator.allocate(Math.max(1, member.length));
-        try {
-            long text = allocator.address(block);
-            Memory.copyIn(member, 0, text, member.length);
-            return add(given.ofText(text, member.length));
-        } finally {
-            allocator.free(block);
+        try (var copy = new NativeCopy(allocator, member)) {
+            return add(given.ofText(copy.address(), member.length));
         }
     }
 

@@ -8,6 +8,7 @@ import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.offheap.OrderedTree;
 import dev.dunlin.node.offheap.OrderedTree.Tie;
 import dev.dunlin.node.offheap.ScoreTree;
@@ -402,13 +403,8 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     ///
     /// @return whether it is new
     public boolean put(byte[] member, double newScore) {
-        int scratch = allocator.allocate(Math.max(1, member.length));
-        try {
-            long address = allocator.address(scratch);
-            Memory.copyIn(member, 0, address, member.length);
-            return put(address, member.length, newScore);
-        } finally {
-            allocator.free(scratch);
+        try (var copy = new NativeCopy(allocator, member)) {
+            return put(copy.address(), member.length, newScore);
         }
     }
 

@@ -3,7 +3,7 @@ package dev.dunlin.node.value;
 
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.offheap.Allocator;
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.offheap.NativeCopy;
 
 /// Puts streams together from their parts, which the caller has checked.
 ///
@@ -94,12 +94,8 @@ public final class StreamBuilder {
     }
 
     private int withName(byte[] name, NameUse use) {
-        int scratch = allocator.allocate(Math.max(1, name.length));
-        try {
-            Memory.copyIn(name, 0, allocator.address(scratch), name.length);
-            return use.use(allocator.address(scratch), name.length);
-        } finally {
-            allocator.free(scratch);
+        try (var copy = new NativeCopy(allocator, name)) {
+            return use.use(copy.address(), name.length);
         }
     }
 }

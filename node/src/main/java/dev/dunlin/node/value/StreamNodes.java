@@ -6,6 +6,7 @@ import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.StreamLayout;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.offheap.NodeChain;
 
 /// Changes the nodes of streams and keeps their indexes up to date. The caller ([StreamValue]) updates what a stream stores about
@@ -164,15 +165,10 @@ final class StreamNodes {
 
     /// Adds a node that already contains entries.
     void append(long stream, long ms, long seq, byte[] listpack) {
-        int scratch = allocator.allocate(listpack.length);
-        try {
-            long copy = allocator.address(scratch);
-            Memory.copyIn(listpack, 0, copy, listpack.length);
-            int node = chains.allocate(NO_FLAGS, listpacks.nodeBytesMax(copy));
-            chains.bytes(node, listpacks.read(ms, seq, copy, chains.content(node)));
+        try (var copy = new NativeCopy(allocator, listpack)) {
+            int node = chains.allocate(NO_FLAGS, listpacks.nodeBytesMax(copy.address()));
+            chains.bytes(node, listpacks.read(ms, seq, copy.address(), chains.content(node)));
             link(stream, node);
-        } finally {
-            allocator.free(scratch);
         }
         shrink(stream, NodeChain.last(stream));
     }

@@ -10,6 +10,7 @@ import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.persistence.rdb.LoadBatch;
 import dev.dunlin.node.persistence.rdb.LoadStep;
 import dev.dunlin.node.persistence.rdb.RdbRecord;
@@ -252,16 +253,11 @@ public final class KeyspaceLoader {
     }
 
     private void putHash(LoadStep.Key key, byte[] listpack) {
-        Allocator allocator = keyspace.allocator();
-        int scratch = allocator.allocate(listpack.length);
-        try {
-            long pack = allocator.address(scratch);
-            Memory.copyIn(listpack, 0, pack, listpack.length);
+        try (var copy = new NativeCopy(keyspace.allocator(), listpack)) {
+            long pack = copy.address();
             Pack.fromListpack(pack);
             int bytes = Pack.bytes(pack);
             put(key, ValueKind.HASH_LISTPACK, bytes, target -> Memory.copy(pack, target, bytes));
-        } finally {
-            allocator.free(scratch);
         }
     }
 
@@ -388,12 +384,9 @@ public final class KeyspaceLoader {
 
     /// @param first whether the key must be a new one
     private void withKey(LoadStep.Key key, boolean first, KeyUse use) {
-        Allocator allocator = keyspace.allocator();
         byte[] name = key.name();
-        int scratch = allocator.allocate(Math.max(1, name.length));
-        try {
-            long address = allocator.address(scratch);
-            Memory.copyIn(name, 0, address, name.length);
+        try (var copy = new NativeCopy(keyspace.allocator(), name)) {
+            long address = copy.address();
             Database database = keyspace.database(key.db());
             int slot = database.slots() == 1 ? 0 : KeySlot.of(address, name.length);
             long hash = keyspace.hash(address, name.length);
@@ -402,8 +395,6 @@ public final class KeyspaceLoader {
                 database.restoredAccess(
                         slot, address, name.length, hash, key.idleSeconds(), key.frequency());
             }
-        } finally {
-            allocator.free(scratch);
         }
     }
 }

@@ -6,9 +6,9 @@ import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.keyspace.KeysAhead;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.persistence.rdb.RdbRecord;
 import dev.dunlin.node.persistence.rdb.StringRun;
 
@@ -33,19 +33,14 @@ final class StringRunLoader {
     }
 
     void load(StringRun run) {
-        Allocator allocator = keyspace.allocator();
-        int scratch = allocator.allocate(Math.max(1, run.bytes()));
-        try {
-            long at = allocator.address(scratch);
-            Memory.copyIn(run.packed(), 0, at, run.bytes());
+        try (var copy = new NativeCopy(keyspace.allocator(), run.packed(), run.bytes())) {
+            long at = copy.address();
             Database database = keyspace.database(run.db());
             for (int left = run.count(); left > 0; left -= GROUP) {
                 int group = Math.min(left, GROUP);
                 lookAhead(database, at, group);
                 at = put(database, at, group);
             }
-        } finally {
-            allocator.free(scratch);
         }
     }
 

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.offheap;
+
+/// The bytes of an array in a block, for code that only reads native memory. Closing frees the block.
+///
+/// Thread: the allocator's.
+public final class NativeCopy implements AutoCloseable {
+    private final Allocator allocator;
+    private final int block;
+
+    public NativeCopy(Allocator allocator, byte[] source) {
+        this(allocator, source, source.length);
+    }
+
+    /// Copies only the first `bytes` bytes.
+    public NativeCopy(Allocator allocator, byte[] source, int bytes) {
+        this.allocator = allocator;
+        this.block = allocator.allocate(Math.max(1, bytes));
+        Memory.copyIn(source, 0, allocator.address(block), bytes);
+    }
+
+    public long address() {
+        return allocator.address(block);
+    }
+
+    @Override
+    public void close() {
+        allocator.free(block);
+    }
+}
