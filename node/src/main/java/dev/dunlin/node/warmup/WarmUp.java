@@ -18,7 +18,11 @@ import org.slf4j.LoggerFactory;
 public final class WarmUp {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final String VARIABLE = "DUNLIN_WARM_UP_MS";
-    private static final long DEFAULT_MS = 1500;
+    private static final long BEFORE_START_MS = 1500;
+
+    /// Nobody waits for this one, and a cluster has more code to compile.
+    private static final long AFTER_START_MS = 2000;
+
     private static final long MS_MAX = 60_000;
 
     private final long lengthMs;
@@ -34,7 +38,7 @@ public final class WarmUp {
             throw new ConfigException(
                     VARIABLE + " must be a number of milliseconds from 0 to " + MS_MAX);
         }
-        lengthMs = length.isEmpty() ? DEFAULT_MS : Long.parseLong(length);
+
         // Code that was compiled for other settings would be thrown away at the first request.
         options =
                 List.of(
@@ -44,6 +48,8 @@ public final class WarmUp {
                         settings.text(Directives.APPEND_ONLY));
         clustered = settings.get(Directives.CLUSTER_ENABLED);
         awaited = clustered || !settings.get(Directives.REPLICA_OF).isEmpty();
+        long usualMs = awaited ? AFTER_START_MS : BEFORE_START_MS;
+        lengthMs = length.isEmpty() ? usualMs : Long.parseLong(length);
     }
 
     /// {@return whether it comes before the node starts} Otherwise it comes after: other nodes are waiting for a member of a cluster or a replica,
