@@ -59,6 +59,11 @@ public final class ChaosNode {
         return dir.resolve("node.log");
     }
 
+    /// Makes a program that works on this node end with the run, even if this JVM dies.
+    public void endWithRun(Process program) {
+        run.addProcess(program.pid());
+    }
+
     /// Starts the process. It does not have to serve clients yet when this returns.
     public synchronized void start() {
         if (isRunning()) {

@@ -129,6 +129,7 @@ public final class MoveTimer implements AutoCloseable {
     private void moveKeys() {
         try (var cli =
                 new Tool(
+                        source.node(),
                         source.node().dir().resolve("redis-cli.log"),
                         "redis-cli",
                         "--cluster",

@@ -168,6 +168,7 @@ public final class MoveTrial implements AutoCloseable {
             // In a new folder, because the journal of one that was killed would stop the next.
             starter =
                     new Tool(
+                            source.node(),
                             source.node().log(),
                             "env",
                             "XDG_STATE_HOME="

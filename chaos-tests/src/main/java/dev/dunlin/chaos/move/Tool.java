@@ -2,6 +2,7 @@
 package dev.dunlin.chaos.move;
 
 import dev.dunlin.chaos.HarnessException;
+import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ final class Tool implements AutoCloseable {
     private final Process process;
 
     /// @param log gets what it prints
-    Tool(Path log, String... command) {
+    Tool(ChaosNode node, Path log, String... command) {
         try {
             process =
                     new ProcessBuilder(command)
@@ -24,6 +25,7 @@ final class Tool implements AutoCloseable {
         } catch (IOException e) {
             throw new HarnessException("cannot start " + command[0], e);
         }
+        node.endWithRun(process);
     }
 
     /// Does nothing if it has ended.
