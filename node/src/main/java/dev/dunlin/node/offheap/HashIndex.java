@@ -135,19 +135,8 @@ public final class HashIndex {
 
     /// {@return the address of the first entry in this bucket that may have a key of this hash, or 0}
     public long candidate(long bucket, long hash) {
-        long pattern = tagOf(hash) * ONES;
-        long match = zeroBytes(Memory.getLong(bucket) ^ pattern);
-        int slot;
-        if (match != 0) {
-            slot = Long.numberOfTrailingZeros(match) >>> 3;
-        } else {
-            match = zeroBytes((Memory.getInt(bucket + 8) ^ pattern) | 0xFFFF_FFFF_0000_0000L);
-            if (match == 0) {
-                return 0;
-            }
-            slot = 8 + (Long.numberOfTrailingZeros(match) >>> 3);
-        }
-        return allocator.address(refAt(bucket, slot));
+        long matches = matches(bucket, tagOf(hash));
+        return matches == 0 ? 0 : allocator.address(refAt(bucket, lowestSlot(matches)));
     }
 
     /// {@return the entry with this key, or [Allocator#NULL]}
@@ -159,25 +148,13 @@ public final class HashIndex {
             return Allocator.NULL;
         }
         long bucket = bucketOf(root, hash);
-        long pattern = tagOf(hash) * ONES;
+        long tag = tagOf(hash);
         while (true) {
-            long match = zeroBytes(Memory.getLong(bucket) ^ pattern);
-            while (match != 0) {
-                int slot = Long.numberOfTrailingZeros(match) >>> 3;
-                int ref = refAt(bucket, slot);
+            for (long matches = matches(bucket, tag); matches != 0; matches &= matches - 1) {
+                int ref = refAt(bucket, lowestSlot(matches));
                 if (Entry.keyEquals(allocator.address(ref), keyAddress, keyBytes)) {
                     return ref;
                 }
-                match &= match - 1;
-            }
-            match = zeroBytes((Memory.getInt(bucket + 8) ^ pattern) | 0xFFFF_FFFF_0000_0000L);
-            while (match != 0) {
-                int slot = 8 + (Long.numberOfTrailingZeros(match) >>> 3);
-                int ref = refAt(bucket, slot);
-                if (Entry.keyEquals(allocator.address(ref), keyAddress, keyBytes)) {
-                    return ref;
-                }
-                match &= match - 1;
             }
             int overflow = Memory.getInt(bucket + OVERFLOW_OFFSET);
             if (overflow == Allocator.NULL) {
@@ -408,9 +385,7 @@ public final class HashIndex {
             last = next;
             slots += BUCKET_SLOTS;
         }
-        return slots
-                - Long.bitCount(zeroBytes(Memory.getLong(last)))
-                - Long.bitCount(zeroBytes(Memory.getInt(last + 8) | 0xFFFF_FFFF_0000_0000L));
+        return slots - Long.bitCount(matches(last, 0));
     }
 
     /// Copies references from a few random buckets into `into`. The buckets are random, and entries of the same bucket have
@@ -481,12 +456,29 @@ public final class HashIndex {
         int count = bucketCount(root);
         int mask = mask(count);
         int bucket = (int) hash & mask;
-        return bucketAddress(root, bucket < count ? bucket : bucket & (mask >>> 1));
+        // A bucket that does not exist yet loses its top bit. A branch would be guessed wrong for
+        // every other key.
+        int missing = (count - 1 - bucket) >> 31;
+        return bucketAddress(root, bucket & ~(missing & ~(mask >>> 1)));
     }
 
     private static long tagOf(long hash) {
         long tag = hash >>> 56;
         return tag == 0 ? 1 : tag;
+    }
+
+    /// {@return one bit for each slot of the bucket that has this tag} Slots 0 to 7 have bit 3 of the byte with their number, slots 8 to 11 bit 7
+    /// of bytes 0 to 3. So no branch depends on where in its bucket a key is, which the processor cannot guess.
+    private static long matches(long bucket, long tag) {
+        long pattern = tag * ONES;
+        return zeroBytes(Memory.getLong(bucket) ^ pattern) >>> 4
+                | (zeroBytes(Memory.getInt(bucket + 8) ^ pattern) & 0xFFFF_FFFFL);
+    }
+
+    /// {@return the slot of the lowest bit of [#matches]}
+    private static int lowestSlot(long matches) {
+        int bit = Long.numberOfTrailingZeros(matches);
+        return bit >>> 3 | (bit & 4) << 1;
     }
 
     /// {@return 0x80 in each byte that is zero in `word`, 0 in the others}
