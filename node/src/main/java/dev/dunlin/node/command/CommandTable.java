@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// All commands of a node, found by name without allocating.
 ///
 /// The first 8 bytes of a name, in lower case, are one 64-bit word. An open-addressing hash table finds that word with one
-/// multiplication; then the whole names are compared.
+/// multiplication. Only names that are longer, or have other characters than letters, must then be compared byte by byte.
 ///
 /// Thread: owned by the node's loop.
 public final class CommandTable {
@@ -33,6 +33,9 @@ public final class CommandTable {
     private final long[] words = new long[SLOTS];
     private final @Nullable Command[] rows = new Command[SLOTS];
     private final String[] names = new String[SLOTS];
+
+    /// The length of each name that its word tells from all others of that length; 0 for the rest.
+    private final byte[] plainBytes = new byte[SLOTS];
 
     /// By the names that clients use, and by those before `rename-command`.
     private final Map<String, Command> byName = new TreeMap<>();
@@ -116,7 +119,8 @@ public final class CommandTable {
             if (command == null) {
                 return null;
             }
-            if (words[slot] == word && nameEquals(names[slot], address, bytes)) {
+            if (words[slot] == word
+                    && (plainBytes[slot] == bytes || nameEquals(names[slot], address, bytes))) {
                 return command;
             }
             slot = (slot + 1) & (SLOTS - 1);
@@ -165,19 +169,14 @@ public final class CommandTable {
         rows[slot] = command;
         names[slot] = text;
         words[slot] = word;
+        boolean plain = name.length <= 8 && text.chars().allMatch(c -> c >= 'a' && c <= 'z');
+        plainBytes[slot] = (byte) (plain ? name.length : 0);
     }
 
     /// {@return the first 8 bytes in lower case} Bytes that are not letters may change as well, so different names may have the
     /// same word. The comparison of the whole names tells them apart.
     private static long word(long address, int bytes) {
-        if (bytes >= 8) {
-            return Memory.getLong(address) | UPPER_TO_LOWER;
-        }
-        long word = 0;
-        for (int i = bytes - 1; i >= 0; i--) {
-            word = (word << 8) | (Memory.getByte(address + i) & 0xFF);
-        }
-        return word | (maskOf(bytes) & UPPER_TO_LOWER);
+        return Memory.getPrefix(address, bytes) | (maskOf(bytes) & UPPER_TO_LOWER);
     }
 
     private static long maskOf(int bytes) {

@@ -94,6 +94,23 @@ public final class Memory {
         }
     }
 
+    /// {@return the first 8 of `bytes` bytes as one number, filled up with zeros} There must be at least one; no others are read.
+    public static long getPrefix(long address, int bytes) {
+        if (bytes >= Long.BYTES) {
+            return getLong(address);
+        }
+        if (bytes >= Integer.BYTES) {
+            int last = bytes - Integer.BYTES;
+            return (getInt(address) & 0xFFFF_FFFFL)
+                    | (getInt(address + last) & 0xFFFF_FFFFL) << (8 * last);
+        }
+        int middle = bytes >> 1;
+        int last = bytes - 1;
+        return (getByte(address) & 0xFF)
+                | (getByte(address + middle) & 0xFF) << (8 * middle)
+                | (getByte(address + last) & 0xFF) << (8 * last);
+    }
+
     /// {@return a buffer of the `bytes` bytes from `address` on, for code that accepts only buffers; it does not keep the memory
     /// allocated}
     public static ByteBuffer buffer(long address, int bytes) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,8 +13,10 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -63,6 +66,26 @@ class CommandTableTest {
     @Test
     void givenTheRealTable_whenRead_thenItIsNotEmpty() {
         assertThat(real).containsKeys("get", "hset", "object|encoding").hasSizeGreaterThan(300);
+    }
+
+    /// The table sets the bit that makes a letter small in all bytes, which also changes other characters.
+    @Test
+    void givenANameWithOneBitChanged_whenLookedUp_thenOnlyTheCaseOfALetterMakesNoDifference() {
+        var table = new CommandTable(Families.all());
+        for (Command command : table.all()) {
+            for (int bit = 0; bit < command.name().length() * Byte.SIZE; bit++) {
+                byte[] name = command.name().getBytes(UTF_8);
+                name[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+                String text = new String(name, ISO_8859_1);
+                Optional<Command> found =
+                        NativeCopy.with(
+                                name, at -> Optional.ofNullable(table.find(at, name.length)));
+
+                assertThat(found.orElse(null))
+                        .as(text)
+                        .isSameAs(table.original(text.toLowerCase(Locale.ROOT)));
+            }
+        }
     }
 
     private static String ours(Command command) {
