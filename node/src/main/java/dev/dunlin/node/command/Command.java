@@ -33,6 +33,7 @@ public final class Command {
     private final int keyStep;
     private final boolean container;
     private final boolean hasKeys;
+    private final boolean isExec;
 
     private boolean isShort;
     private boolean concernsKeys;
@@ -80,6 +81,7 @@ public final class Command {
         this.lastKey = range.last;
         this.keyStep = range.step;
         this.container = !subcommands.isEmpty();
+        this.isExec = name.equals("exec");
         // Shard channels have slots as keys do, but there is nothing in the keyspace.
         this.hasKeys = keySpecs.stream().anyMatch(keys -> !keys.flags().contains("not_key"));
         this.concernsKeys = !keySpecs.isEmpty();
@@ -235,6 +237,11 @@ public final class Command {
         return container;
     }
 
+    /// {@return whether it is EXEC, which most checks must judge by the queued commands}
+    public boolean isExec() {
+        return isExec;
+    }
+
     public List<Command> subcommands() {
         return subcommands;
     }
@@ -371,8 +378,7 @@ public final class Command {
     /// {@return whether the command runs a script, or queued commands of which one does}
     public boolean runsScripts(Client client) {
         return runsScripts
-                || (concernsKeys
-                        && keySpecs.isEmpty()
+                || (isExec
                         && client.transaction().queue().stream()
                                 .anyMatch(queued -> queued.command().runsScripts));
     }

@@ -364,7 +364,7 @@ public final class CommandRunner {
         }
         if (command != null) {
             command.countRejected();
-            if (TransactionCommands.isExec(command)) {
+            if (command.isExec()) {
                 TransactionCommands.discard(ctx, client);
                 answer = isRedirect(refusal) ? refusal : RespError.execAborted(refusal);
             }

@@ -161,8 +161,12 @@ public final class CommandTiming {
         long spentNs = Math.max(0, now - markNs);
         long eachNs = spentNs / grouped;
         observation.loop().commandsRan(spentNs);
-        for (int i = 0; i < grouped; i++) {
-            group[i].countNanos(eachNs, 1, tracking);
+        // A pipeline often repeats one command, which is then counted in one step.
+        for (int first = 0, next = 1; first < grouped; next++) {
+            if (next == grouped || group[next] != group[first]) {
+                group[first].countNanos(eachNs, next - first, tracking);
+                first = next;
+            }
         }
         Command slowest = heaviestCommand;
         Client client = heaviestClient;

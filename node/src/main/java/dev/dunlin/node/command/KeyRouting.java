@@ -43,7 +43,7 @@ public final class KeyRouting {
         if (!command.has(flag)) {
             return true;
         }
-        if (command.name().equals("exec")) {
+        if (command.isExec()) {
             for (QueuedCommand queued : client.transaction().queue()) {
                 if (!queued.command().has(flag)) {
                     return true;
@@ -70,7 +70,7 @@ public final class KeyRouting {
     }
 
     private static boolean has(Client client, Command command, Flag flag) {
-        if (!command.name().equals("exec")) {
+        if (!command.isExec()) {
             return command.has(flag);
         }
         for (QueuedCommand queued : client.transaction().queue()) {
@@ -93,7 +93,7 @@ public final class KeyRouting {
         if (!client.copying().isEmpty() && usesOnly(command, args, client.copying())) {
             return null;
         }
-        boolean exec = command.name().equals("exec");
+        boolean exec = command.isExec();
         if (exec && !client.transaction().isOpen()) {
             return null;
         }
@@ -131,7 +131,7 @@ public final class KeyRouting {
     public boolean mayUse(
             CommandContext ctx, Client client, Command command, Args args, KeyTest test) {
         database = client.database();
-        if (!command.name().equals("exec")) {
+        if (!command.isExec()) {
             return mayUse(client, command, args, test);
         }
         Args queuedArgs = ctx.spareArgs();

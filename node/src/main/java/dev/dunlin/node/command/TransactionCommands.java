@@ -40,10 +40,6 @@ public final class TransactionCommands {
         };
     }
 
-    static boolean isExec(Command command) {
-        return command.name().equals("exec");
-    }
-
     /// Drops a client's queued commands and its watches.
     public static void discard(CommandContext ctx, Client client) {
         client.transaction().close();

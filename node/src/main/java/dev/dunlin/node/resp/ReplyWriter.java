@@ -8,7 +8,6 @@ import dev.dunlin.node.offheap.Memory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Writes replies in RESP2 or RESP3 into buffers that go to the socket as they are.
@@ -30,13 +29,14 @@ public final class ReplyWriter {
     /// Room for a type byte, a 64-bit number and a line end.
     private static final int NUMBER_BYTES_MAX = 24;
 
-    private static final byte[] OK = bytes("+OK\r\n");
     private static final byte[] QUEUED = bytes("+QUEUED\r\n");
     private static final byte[] PONG = bytes("+PONG\r\n");
     private static final byte[] NIL2 = bytes("$-1\r\n");
     private static final byte[] NIL_ARRAY2 = bytes("*-1\r\n");
     private static final byte[] NIL3 = bytes("_\r\n");
     private static final int CRLF = '\r' | '\n' << 8;
+    private static final long OK = '+' | 'O' << 8 | 'K' << 16 | (long) CRLF << 24;
+    private static final int OK_BYTES = 5;
 
     /// Decides whether there is memory for long replies.
     @FunctionalInterface
@@ -60,7 +60,10 @@ public final class ReplyWriter {
 
     private final ByteBufAllocator allocator;
     private final Room room;
-    private final List<ByteBuf> finished = new ArrayList<>();
+
+    /// Not a `List`: each command asks for its size several times, and the JIT does not always find the class behind an interface.
+    private final ArrayList<ByteBuf> finished = new ArrayList<>();
+
     private @Nullable ByteBuf current;
     private final byte[] digits = new byte[ScoreText.BYTES_MAX];
     private boolean resp3;
@@ -240,7 +243,9 @@ public final class ReplyWriter {
     }
 
     public void ok() {
-        raw(OK);
+        ensure(Long.BYTES);
+        Memory.putLong(at, OK);
+        at += OK_BYTES;
     }
 
     public void queued() {

@@ -143,7 +143,7 @@ final class NodeGuards implements Guards, ServingGate {
             // The new primary would send the client back.
             return true;
         }
-        if (state.holdsWrites() && routing.mayWrite(client, command)) {
+        if (routing.mayWrite(client, command) && state.holdsWrites()) {
             return true;
         }
         if (state.touchesKeysUnderWay(client, command, args)) {

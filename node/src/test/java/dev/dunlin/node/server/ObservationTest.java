@@ -240,6 +240,21 @@ class ObservationTest {
     }
 
     @Test
+    void givenCommandsThatTakeTurnsInAPipeline_whenTheirLatencyIsAskedFor_thenEachHasItsOwnCalls() {
+        try (var c = new RawConnection(node.port())) {
+            c.send(
+                    "GET a\r\nGET a\r\nGET a\r\nINCR n\r\nSET a 1\r\nSET a 2\r\nGET a\r\n"
+                            .repeat(100));
+            for (int i = 0; i < 700; i++) {
+                c.reply();
+            }
+            assertThat(c.call("LATENCY", "HISTOGRAM", "get")).contains("$calls :400 ");
+            assertThat(c.call("LATENCY", "HISTOGRAM", "incr")).contains("$calls :100 ");
+            assertThat(c.call("LATENCY", "HISTOGRAM", "set")).contains("$calls :200 ");
+        }
+    }
+
+    @Test
     void givenMonitor_whenOthersRunCommands_thenItSeesThemAsRedisShowsThem() throws Exception {
         try (var redis = new RedisServer(dir);
                 var ours = new RawConnection(node.port());
