@@ -230,7 +230,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     /// {@return whether this node may serve at this instant} A primary may do so only while it has a lease; see [WriteLeaseView].
     public boolean mayServe() {
         ClusterView now = view();
-        if (!now.isPrimary()) {
+        if (!routing.isPrimary()) {
             return true;
         }
         WriteLeaseView lease = now.lease();

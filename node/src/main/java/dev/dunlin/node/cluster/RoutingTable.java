@@ -18,11 +18,13 @@ final class RoutingTable {
     private final SlotSet mine;
     private final Map<Integer, NodeId> migrating;
     private final boolean ok;
+    private final boolean primary;
 
     private RoutingTable(ClusterView view) {
         this.mine = view.me().slots();
         this.migrating = view.migrating();
         this.ok = view.health().ok();
+        this.primary = view.isPrimary();
         this.plain = ok ? kept(mine, migrating) : SlotSet.EMPTY;
     }
 
@@ -45,10 +47,16 @@ final class RoutingTable {
         return plain.contains(slot);
     }
 
+    /// Same as [ClusterView#isPrimary], which has to search among all nodes.
+    boolean isPrimary() {
+        return primary;
+    }
+
     @SuppressWarnings("ReferenceEquality") // Consecutive views share what did not change.
     private boolean fits(ClusterView view) {
         return mine == view.me().slots()
                 && migrating.equals(view.migrating())
-                && ok == view.health().ok();
+                && ok == view.health().ok()
+                && primary == view.isPrimary();
     }
 }

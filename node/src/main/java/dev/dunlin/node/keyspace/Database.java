@@ -81,9 +81,9 @@ public final class Database {
         return roots.length;
     }
 
-    /// {@return the address of the bucket in which a lookup of this hash begins, or 0 when there is none; see [HashIndex#bucket]}
-    long bucket(int slot, long hash) {
-        return roots[slot] == Allocator.NULL ? 0 : index.bucket(roots[slot], hash);
+    /// {@return the slot's table, or [Allocator#NULL]}
+    int root(int slot) {
+        return roots[slot];
     }
 
     /// {@return the entry with this key, or [Allocator#NULL]; expired or not}

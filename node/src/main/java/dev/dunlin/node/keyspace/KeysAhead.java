@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.keyspace;
 
+import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.Memory;
 
 /// Brings the memory that a batch of keys will need into the processor's cache, before the first of them is looked up.
 ///
-/// A lookup waits for memory twice: for the key's bucket, and then for its entry. Here the buckets of all keys are loaded first,
-/// then all entries. These loads do not depend on each other, so the processor waits once for many of them. It can look only a
+/// A lookup waits for memory up to three times: for the root of the slot's table, for the key's bucket, and for its entry. Here the roots
+/// of all keys are loaded first, then all buckets, then all entries. These loads do not depend on each other, so the processor waits once for many of them. It can look only a
 /// limited number of instructions ahead, so the loads are in loops that do nothing else.
 ///
 /// If a value is a large hash, set or sorted set, the same is then done for the member that its request names.
@@ -27,6 +28,7 @@ public final class KeysAhead {
 
     private final HashIndex index;
     private final long[] hashes;
+    private final int[] roots;
     private final long[] buckets;
     private final long[] entries;
 
@@ -43,6 +45,7 @@ public final class KeysAhead {
     public KeysAhead(Keyspace keyspace, int keysMax) {
         index = keyspace.index();
         hashes = new long[keysMax];
+        roots = new int[keysMax];
         buckets = new long[keysMax];
         entries = new long[keysMax];
         bucketRequests = new int[keysMax];
@@ -53,20 +56,21 @@ public final class KeysAhead {
     ///
     /// @param request what to ask [Members] for, or [#NO_REQUEST]
     public void add(Database database, int slot, long hash, int request) {
-        add(database.bucket(slot, hash), hash, request);
+        add(database.root(slot), hash, request);
     }
 
-    private void add(long bucket, long hash, int request) {
-        if (bucket != 0) {
+    private void add(int root, long hash, int request) {
+        if (root != Allocator.NULL) {
             bucketRequests[count] = request;
             hashes[count] = hash;
-            buckets[count++] = bucket;
+            roots[count++] = root;
         }
     }
 
     /// Loads what finding and reading the keys of the batch will need, and begins the next batch.
     public void load(Members members) {
         while (count > 0) {
+            findBuckets();
             int found = loadEntries();
             for (int i = 0; i < found; i++) {
                 if (entryRequests[i] != NO_REQUEST) {
@@ -80,8 +84,32 @@ public final class KeysAhead {
         int kind = Entry.kind(entry);
         if (ValueKind.hasTable(kind)) {
             long hash = members.hash(request, ValueKind.isSortedSet(kind));
-            add(index.bucket(Memory.getInt(Entry.value(entry)), hash), hash, NO_REQUEST);
+            add(Memory.getInt(Entry.value(entry)), hash, NO_REQUEST);
         }
+    }
+
+    /// Loads the roots, and drops the keys whose tables are empty.
+    private void findBuckets() {
+        int sum = 0;
+        for (int i = 0; i < count; i++) {
+            sum += index.size(roots[i]);
+        }
+        loaded += sum;
+        int left = 0;
+        for (int i = 0; i < count; i++) {
+            long bucket = index.bucket(roots[i], hashes[i]);
+            if (bucket != 0) {
+                keep(i, left++, bucket);
+            }
+        }
+        count = left;
+    }
+
+    /// Goes on with a key at this bucket, and moves it up in the batch.
+    private void keep(int from, int to, long bucket) {
+        hashes[to] = hashes[from];
+        bucketRequests[to] = bucketRequests[from];
+        buckets[to] = bucket;
     }
 
     /// {@return how many were found}
@@ -98,9 +126,7 @@ public final class KeysAhead {
                     entryRequests[found] = bucketRequests[i];
                     entries[found++] = entry;
                 } else if (overflow != 0) {
-                    hashes[left] = hashes[i];
-                    bucketRequests[left] = bucketRequests[i];
-                    buckets[left++] = overflow;
+                    keep(i, left++, overflow);
                 }
             }
             count = left;
@@ -116,6 +142,7 @@ public final class KeysAhead {
 
     /// Loads only the buckets, which is all that adding new keys will need, and begins the next batch.
     public void loadBuckets() {
+        findBuckets();
         load(buckets, count);
         count = 0;
     }
