@@ -7,7 +7,9 @@ import dev.dunlin.node.server.ServerProcess;
 import dev.dunlin.node.server.TestNodes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// What the process does about threads of the JVM.
 @Timeout(60)
 class CompilerThreadsTest {
+    private static final String DO_NOT_INLINE = "-XX:CompileCommand=dontinline,";
+
     @TempDir private Path dir;
 
     @Test
@@ -23,6 +27,25 @@ class CompilerThreadsTest {
             TestNodes.await("it serves", 30, node::answers);
             TestNodes.await("compilers give way", 10, () -> compilersAre(node, 3));
             assertThat(node.nicenessOf("node-")).isNotEmpty().allMatch(nice -> nice == 0);
+        }
+    }
+
+    /// The JVM ignores an option for a method that does not exist, for example after an update of Netty.
+    @Test
+    void givenTheOptionsOfANode_whenTheyNameMethods_thenTheseExist() throws Exception {
+        List<String> patterns =
+                Files.readAllLines(Path.of("../bin/lib/node.options")).stream()
+                        .filter(line -> line.startsWith(DO_NOT_INLINE))
+                        .map(line -> line.substring(DO_NOT_INLINE.length()))
+                        .toList();
+
+        assertThat(patterns).isNotEmpty();
+        for (String pattern : patterns) {
+            String[] parts = pattern.split("::", 2);
+            Class<?> owner = Class.forName(parts[0], false, getClass().getClassLoader());
+            assertThat(owner.getDeclaredMethods())
+                    .as(pattern)
+                    .anyMatch(method -> method.getName().matches(parts[1].replace("*", ".*")));
         }
     }
 
