@@ -134,6 +134,7 @@ final class NodeProcess {
                 warmUp.run(stopping::isDone);
             }
             CompilerThreads.giveWay();
+            CompilerThreads.keepTurnsShort(stopping::isDone);
         }
         stopping.join();
         supervisor.stopping();

@@ -6,6 +6,9 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +22,11 @@ import org.slf4j.LoggerFactory;
 public final class CompilerThreads {
     /// A compiler thread gets a third of the core while the loop is busy. With a smaller share, clients wait longer, not less (ADR 15).
     private static final int NICENESS = 3;
+
+    /// By then the compilers have done nearly all of their work.
+    private static final long BUSY_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long TURN_NS = TimeUnit.MICROSECONDS.toNanos(400);
 
     private static final int PRIO_PROCESS = 0;
     private static final Path THREADS = Path.of("/proc/self/task");
@@ -48,6 +56,19 @@ public final class CompilerThreads {
             LOG.warn("Compiler threads keep their priority, so clients may wait for them", refused);
         }
         LOG.debug("compiler threads give way threads={} niceness={}", changed, NICENESS);
+    }
+
+    /// Keeps the compilers' turns short while they are busy, if the process has only one core. Returns after some seconds, or when `stopped`.
+    ///
+    /// Linux takes the core from a thread only at a tick, often 4 ms apart, or when another thread wakes up. So the caller wakes up often.
+    public static void keepTurnsShort(BooleanSupplier stopped) {
+        if (Runtime.getRuntime().availableProcessors() > 1) {
+            return;
+        }
+        long endNs = System.nanoTime() + BUSY_NS;
+        while (System.nanoTime() - endNs < 0 && !stopped.getAsBoolean()) {
+            LockSupport.parkNanos(TURN_NS);
+        }
     }
 
     /// Recognizes a compiler thread by its name, which the kernel cuts to 15 characters.

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.TestNodes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +19,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Nodes that start as they do for users. All other tests turn the warm-up off.
 class WarmUpTest {
+    private static final Pattern MAIN_THREAD =
+            Pattern.compile("(?s)Name:\\s+java\\n.*\\nvoluntary_ctxt_switches:\\s+(\\d+)");
+
     @TempDir private Path dir;
 
     private Started start(String length, Path temporary, String cluster) throws IOException {
@@ -54,6 +60,44 @@ class WarmUpTest {
         try (Started node = start("", Files.createFile(dir.resolve("file")), "no")) {
             assertThat(node.ask("PING")).isEqualTo("+PONG");
             assertThat(node.output()).contains("not warmed up");
+        }
+    }
+
+    @Test
+    void givenOneCore_whenANodeHasStarted_thenItsMainThreadKeepsTheKernelLooking()
+            throws Exception {
+        try (var node =
+                new Started(
+                        dir,
+                        Map.of("JDK_JAVA_OPTIONS", "-XX:ActiveProcessorCount=1"),
+                        "--maxclients 10")) {
+            node.awaitOutput("ready port");
+            long before = wakeUps(node);
+
+            TestNodes.await("it wakes up again and again", 30, () -> wakeUps(node) > before + 500);
+
+            node.signal("TERM");
+            assertThat(node.status()).isZero();
+        }
+    }
+
+    /// {@return how often the threads that have the program's name have gone to sleep}
+    private static long wakeUps(Started node) {
+        try (var threads = Files.list(Path.of("/proc/" + node.process.pid() + "/task"))) {
+            return threads.map(thread -> MAIN_THREAD.matcher(statusOf(thread)))
+                    .filter(Matcher::lookingAt)
+                    .mapToLong(found -> Long.parseLong(found.group(1)))
+                    .sum();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String statusOf(Path thread) {
+        try {
+            return String.join("\n", Files.readAllLines(thread.resolve("status")));
+        } catch (IOException ended) {
+            return "";
         }
     }
 
