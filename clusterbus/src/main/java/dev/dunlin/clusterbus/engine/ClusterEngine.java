@@ -62,7 +62,7 @@ public final class ClusterEngine {
         manualFailover = new ManualFailover(core, heartbeats, headers);
         var roles = new Roles(core, heartbeats, lease, manualFailover);
         var epochs = new Epochs(core, lease, heartbeats);
-        ownership = new SlotOwnership(core, headers, roles, epochs);
+        ownership = new SlotOwnership(core, headers, roles, epochs, lease);
         failures = new FailureDetection(core, links, heartbeats, headers, lease);
         var gossip = new GossipRules(core, failures, membership);
         election = new FailoverElection(core, headers, heartbeats, manualFailover, roles);

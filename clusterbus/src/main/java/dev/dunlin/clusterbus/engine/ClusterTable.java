@@ -284,6 +284,23 @@ final class ClusterTable {
         return max;
     }
 
+    /// {@return the primary that has replaced `primary` in its shard, or null}
+    @Nullable Node successorOf(Node primary) {
+        for (Node node : nodes()) {
+            if (node.isVoter()
+                    && node.configEpoch > primary.configEpoch
+                    && sameShard(node, primary)) {
+                return node;
+            }
+        }
+        return null;
+    }
+
+    /// {@return whether all slots that we knew `primary` to have went to a successor}
+    boolean isReplaced(Node primary) {
+        return primary.slotCount() == 0 && successorOf(primary) != null;
+    }
+
     /// {@return whether both belong to one shard: by role as we know it, or by announced shard id}
     static boolean sameShard(Node one, Node other) {
         return one.head() == other.head() || one.shardId.equals(other.shardId);

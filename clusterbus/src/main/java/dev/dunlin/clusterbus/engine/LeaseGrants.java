@@ -40,6 +40,9 @@ final class LeaseGrants {
         if (!header.isPrimary() || header.slots().equals(asker.slots())) {
             return false;
         }
+        if (core.table.isReplaced(asker)) {
+            return true;
+        }
         SlotSet others = header.slots().minus(asker.slots());
         for (int slot = others.next(0); slot >= 0; slot = others.next(slot + 1)) {
             Node owner = core.table.owner(slot);

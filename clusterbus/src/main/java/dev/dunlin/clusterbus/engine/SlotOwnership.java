@@ -14,17 +14,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A claim wins a slot that is unbound, no longer claimed by its owner, or claimed under an older epoch. A slot that its owner
 /// stops claiming stays bound to it, so that clients are redirected somewhere, but any other node can claim it.
+///
+/// A primary that has been replaced wins only slots that nobody claims. It may have taken others just before it died, without telling anybody;
+/// with them it would stay a primary, and its shard would be split in two (ADR 21).
 final class SlotOwnership {
     private final Core core;
     private final HeaderComposer headers;
     private final Roles roles;
     private final Epochs epochs;
+    private final WriteLease lease;
 
-    SlotOwnership(Core core, HeaderComposer headers, Roles roles, Epochs epochs) {
+    SlotOwnership(Core core, HeaderComposer headers, Roles roles, Epochs epochs, WriteLease lease) {
         this.core = core;
         this.headers = headers;
         this.roles = roles;
         this.epochs = epochs;
+        this.lease = lease;
     }
 
     /// The outcome for one claimed slot.
@@ -63,6 +68,9 @@ final class SlotOwnership {
         boolean rebound = false;
         table.confirmClaims(claimant, slots);
         SlotSet others = slots.minus(claimant.slots());
+        if (!others.isEmpty() && table.isReplaced(claimant)) {
+            others = leftToReplaced(others, epoch);
+        }
         for (int slot = others.next(0); slot >= 0; slot = others.next(slot + 1)) {
             Node owner = table.owner(slot);
             long ownerEpoch = owner == null ? 0 : core.epochToBeat(owner, claimant);
@@ -95,6 +103,24 @@ final class SlotOwnership {
             core.topologyChanged();
         }
         afterwards(claimant, epoch, head, lostByHead, dirty.build());
+    }
+
+    /// {@return those of `slots` that a replaced primary may still win under `epoch`}
+    ///
+    /// We keep our own under a newer epoch, which tells it so. Without a lease we may not, and give way: the majority may have accepted its claim.
+    private SlotSet leftToReplaced(SlotSet slots, long epoch) {
+        Node myself = core.myself();
+        if (epoch > myself.configEpoch && slots.intersects(myself.slots()) && lease.held()) {
+            core.warn("claim of a replaced primary outbid epoch=" + epoch);
+            epochs.takeAbove(epoch);
+        }
+        var left = SlotSet.builder();
+        slots.forEach(slot -> {
+            if (core.table.isUnclaimed(slot) || core.table.owner(slot) == myself) {
+                left.add(slot);
+            }
+        });
+        return left.build();
     }
 
     /// Updates the migrating and importing marks of a slot that has a new owner. They follow a failover on the other side, and
@@ -159,8 +185,12 @@ final class SlotOwnership {
                         && claimant.slotCount() == 0
                         && sameShard
                         && head.configEpoch < epoch;
+        // One that was away may hear of its successor first, and only then that its other slots
+        // had moved to another shard.
         Node successor =
-                lostByHead > 0 && head.slotCount() == 0 && !sameShard ? successorOf(head) : null;
+                lostByHead > 0 && head.slotCount() == 0 && !sameShard
+                        ? core.table.successorOf(head)
+                        : null;
         if (successor != null) {
             // The keys of its slots were dropped when it took them.
             roles.replicate(successor, true);
@@ -171,19 +201,6 @@ final class SlotOwnership {
         } else if (!dirty.isEmpty() && myself.isPrimary()) {
             core.outbox.host(new Effect.DropSlotKeys(dirty));
         }
-    }
-
-    /// {@return the primary that has replaced `head` in its shard, or null} One that was away may hear of that first, and only then that
-    /// its other slots had moved to another shard.
-    private @Nullable Node successorOf(Node head) {
-        for (Node node : core.table.nodes()) {
-            if (node.isVoter()
-                    && node.configEpoch > head.configEpoch
-                    && ClusterTable.sameShard(node, head)) {
-                return node;
-            }
-        }
-        return null;
     }
 
     /// Corrects a primary that claims a slot which another node owns under a newer epoch. One UPDATE at a time is enough: if the

@@ -10,7 +10,7 @@ import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
 import dev.dunlin.clusterbus.wire.Pong;
 import org.junit.jupiter.api.Test;
 
-/// Node 2 gives slots away while a replica is elected in its place. Only one of the two claimants may ever serve them.
+/// Node 2 gives slots away, or takes some, while a replica is elected in its place. Only one of two claimants may ever serve them.
 class MoveAndElectionTest {
     private static final SlotSet MOVING = EngineHarness.slots(6000, 6999);
 
@@ -37,10 +37,15 @@ class MoveAndElectionTest {
         target.configEpoch = 4;
         target.currentEpoch = 4;
         harness.says(3, target.pong());
+        return isConfirmed(harness, 3);
+    }
+
+    /// {@return whether the answer to a ping of this peer confirms its lease}
+    private static boolean isConfirmed(EngineHarness harness, int peer) {
         harness.clear();
-        harness.pings(3);
-        return harness.answeredTo(3, Pong.class).getFirst().gossip().entries().stream()
-                .noneMatch(entry -> entry.node().equals(target.id));
+        harness.pings(peer);
+        return harness.answeredTo(peer, Pong.class).getFirst().gossip().entries().stream()
+                .noneMatch(entry -> entry.node().equals(EngineHarness.id(peer)));
     }
 
     @Test
@@ -88,5 +93,61 @@ class MoveAndElectionTest {
 
         assertThat(harness.sentTo(3, FailoverAuthRequest.class).getFirst().header().currentEpoch())
                 .isGreaterThan(epochMax);
+    }
+
+    /// Replica 5 has won with the slots that node 2 is known to have. Then node 2 comes back with `taken` too, under an epoch of which nobody has heard.
+    private static void replacedTargetReturns(EngineHarness harness, SlotSet taken) {
+        var heir = harness.peer(5);
+        heir.primary = null;
+        heir.configEpoch = 2003;
+        harness.pings(5);
+        var target = harness.peer(2);
+        target.slots = target.slots.union(taken);
+        target.configEpoch = 4;
+        harness.clear();
+        harness.pings(2);
+    }
+
+    @Test
+    void givenAReplacedTarget_whenItClaimsSlotsOfOurs_thenWeKeepThemUnderANewerEpoch() {
+        var harness = EngineHarness.primary();
+        harness.runFor(500);
+
+        replacedTargetReturns(harness, EngineHarness.slots(0, 15));
+
+        assertThat(harness.me().slots()).isEqualTo(EngineHarness.slots(0, 5000));
+        assertThat(harness.me().configEpoch()).isGreaterThan(4);
+        assertThat(harness.all(Effect.DropSlotKeys.class)).isEmpty();
+    }
+
+    @Test
+    void givenNoLease_whenAReplacedTargetClaimsSlotsOfOurs_thenWeGiveWay() {
+        var harness = EngineHarness.primary();
+        harness.peers.values().forEach(peer -> peer.silent = true);
+        harness.runFor(EngineHarness.NODE_TIMEOUT_MS / 2);
+
+        replacedTargetReturns(harness, EngineHarness.slots(0, 15));
+
+        assertThat(harness.me().slots()).isEqualTo(EngineHarness.slots(16, 5000));
+        assertThat(harness.me().configEpoch()).isEqualTo(1);
+    }
+
+    @Test
+    void
+            givenAReplacedTarget_whenItClaimsSlotsOfAnother_thenItMayServeOnlyWhatTheSourceHasGivenUp() {
+        var harness = EngineHarness.primary();
+        SlotSet taken = EngineHarness.slots(16_000, 16_015);
+
+        replacedTargetReturns(harness, taken);
+
+        assertThat(harness.node(2).slots().isEmpty()).isTrue();
+        harness.peer(2).slots = taken;
+        assertThat(isConfirmed(harness, 2)).isFalse();
+
+        harness.peer(3).slots = harness.peer(3).slots.minus(taken);
+        harness.pings(3);
+
+        assertThat(isConfirmed(harness, 2)).isTrue();
+        assertThat(harness.node(2).slots()).isEqualTo(taken);
     }
 }

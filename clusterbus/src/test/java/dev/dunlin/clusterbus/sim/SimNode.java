@@ -66,6 +66,9 @@ public final class SimNode {
     /// Whether its last request for votes was for a failover that somebody had ordered.
     boolean askedByForce;
 
+    /// Whether its data set says that its primary is moving whole slots.
+    boolean movingSlots;
+
     /// Events that wait because the process is frozen or busy.
     private final ArrayDeque<Event> pending = new ArrayDeque<>();
 
@@ -261,7 +264,8 @@ public final class SimNode {
                         : !everSynced
                                 ? HostStatus.Link.NEVER_SYNCED
                                 : replicationUp ? HostStatus.Link.UP : HostStatus.Link.DOWN;
-        return new HostStatus(hasData ? offset : 0, replicatingFrom, link, replicationSinceMs);
+        return new HostStatus(
+                hasData ? offset : 0, replicatingFrom, link, replicationSinceMs, movingSlots);
     }
 
     /// Hands the engine an event now, or when the process can take it.

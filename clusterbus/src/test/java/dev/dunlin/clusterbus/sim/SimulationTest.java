@@ -36,6 +36,11 @@ class SimulationTest {
     }
 
     @Test
+    void givenATargetThatDiesAsItTakesSlots_whenItComesBack_thenItsShardHasOnePrimary() {
+        Seeds.forEachSeed(SEEDS / 2, DyingTarget::run);
+    }
+
+    @Test
     void givenThreeReplicas_whenTheBestFailsWhileTheOthersWait_thenTheSecondKeepsItsHeadStart() {
         Scenarios.lostShards(1877);
     }
