@@ -261,9 +261,20 @@ final class SlotExport {
         inDoubt = false;
         switch (state) {
             case AUTHENTICATING -> fail("Failed to AUTH to target node: " + error);
-            case ESTABLISHING -> fail("Received error during handshake to target: " + error);
+            case ESTABLISHING ->
+                    fail("Received error during handshake to target: " + error + advice(error));
             default -> fail("Target node replied with error: " + error);
         }
+    }
+
+    /// Redis does not know the request, and Valkey has another one of the same name.
+    private static String advice(String error) {
+        boolean ofAnotherKind =
+                error.startsWith("-ERR")
+                        && (error.contains("SYNCSLOTS") || error.contains("syntax error"));
+        return ofAnotherKind
+                ? " (whole slots move only to a Dunlin node; use clusterctl or redis-cli --cluster reshard)"
+                : "";
     }
 
     void notConnected(String reason) {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.migration.SlotExport.State;
 import dev.dunlin.node.migration.SlotExport.Step;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The rules of the node that slots leave, one transition after the other.
 class SlotExportTest {
@@ -38,6 +40,26 @@ class SlotExportTest {
 
         assertThat(locked.state()).isEqualTo(State.FAILED);
         assertThat(locked.message()).isEqualTo("Failed to AUTH to target node: -WRONGPASS");
+    }
+
+    /// The first two are what Valkey 9.1 and Redis 8.2 answer.
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '"',
+            value = {
+                "-ERR syntax error, true",
+                "-ERR unknown subcommand 'SYNCSLOTS'. Try CLUSTER HELP., true",
+                "-ERR Target node does not know the source node, false"
+            })
+    void givenAnotherKindOfServer_whenItRefuses_thenTheMessageNamesTheOtherWay(
+            String error, boolean named) {
+        rules.connected();
+
+        rules.refused(error);
+
+        assertThat(rules.message())
+                .startsWith("Received error during handshake to target: " + error);
+        assertThat(rules.message().contains("redis-cli --cluster reshard")).isEqualTo(named);
     }
 
     @Test
