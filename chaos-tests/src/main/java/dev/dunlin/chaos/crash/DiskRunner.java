@@ -100,6 +100,10 @@ public final class DiskRunner {
                 ended = !subject.place().node().isRunning();
                 if (!ended && fault.heals()) {
                     awaitWrites();
+                    if (resumedMs >= 0) {
+                        // Otherwise the kill may take the last writes, whatever the fault did.
+                        workers.stopAll();
+                    }
                     // `everysec` promises that a write is on disk after a second; wait for two.
                     TimeUnit.MILLISECONDS.sleep(2 * (long) SECOND_MS);
                 }
