@@ -29,8 +29,8 @@ class AllocationFailureTest {
     /// One command of so many runs out of memory.
     private static final int RARE = 10;
 
-    /// The replies of these commands depend on chance, on the real time or on addresses.
-    private static final Pattern UNSTEADY = Pattern.compile("RAND|SPOP|TIME|DEBUG");
+    /// The replies of these commands depend on chance or on addresses.
+    private static final Pattern UNSTEADY = Pattern.compile("RAND|SPOP|DEBUG");
 
     private final Random random = new Random(Seeds.LONG_RUN);
 
@@ -94,7 +94,6 @@ class AllocationFailureTest {
 
         /// {@return how many commands were sent}
         int send(CommandGenerator family, int most) {
-            failing.nowMs = healthy.nowMs;
             int sent = 0;
             boolean sound = true;
             while (sound && sent < most) {

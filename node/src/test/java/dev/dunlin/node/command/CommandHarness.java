@@ -43,13 +43,16 @@ import org.jspecify.annotations.Nullable;
 public final class CommandHarness implements AutoCloseable, NodeServices {
     static final int DATABASES = 4;
 
+    /// Every harness starts at this instant, so two of them give the same replies. A test with a real server sets the real time.
+    private static final long START_MS = 1_700_000_000_000L;
+
     final Keyspace keyspace;
     final CommandContext context;
     public final CommandRunner runner;
     final List<String> log = new ArrayList<>();
     public boolean mayExpire = true;
     ByteBufAllocator replyMemory = PooledByteBufAllocator.DEFAULT;
-    public long nowMs = System.currentTimeMillis();
+    public long nowMs = START_MS;
 
     private final Tracking tracking = new Tracking(Runnable::run);
     private final CommandTable table = new CommandTable(Families.all());
@@ -112,7 +115,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
 
     @Override
     public Instant exactTime() {
-        return Instant.now();
+        return Instant.ofEpochMilli(nowMs);
     }
 
     @Override

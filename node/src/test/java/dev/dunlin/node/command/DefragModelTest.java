@@ -25,7 +25,6 @@ class DefragModelTest {
         var random = new Random(seed);
         try (var moving = new CommandHarness(cluster);
                 var still = new CommandHarness(cluster)) {
-            still.nowMs = moving.nowMs;
             Client first = moving.client();
             Client second = still.client();
             var defragmenter = new Defragmenter(moving.keyspace);
