@@ -93,11 +93,10 @@ public final class KeyRouting {
         if (!client.copying().isEmpty() && usesOnly(command, args, client.copying())) {
             return null;
         }
-        boolean exec = command.isExec();
-        if (exec && !client.transaction().isOpen()) {
+        if (command.isExec() && !client.transaction().isOpen()) {
             return null;
         }
-        look(ctx, client, command, args, exec, false);
+        look(ctx, client, command, args, false);
         if (keys == 0) {
             return null;
         }
@@ -106,7 +105,7 @@ public final class KeyRouting {
                 firstSlot,
                 sameSlot,
                 keys,
-                () -> channels ? 0 : missing(ctx, client, command, args, exec),
+                () -> channels ? 0 : missing(ctx, client, command, args),
                 has(client, command, Flag.WRITE),
                 command.name().equals("migrate"),
                 client.asking() || command.has(Flag.ASKING),
@@ -159,26 +158,20 @@ public final class KeyRouting {
         return command.runsScripts(client) || (named[0] ? named[1] : command.has(Flag.WRITE));
     }
 
-    private int missing(
-            CommandContext ctx, Client client, Command command, Args args, boolean exec) {
-        look(ctx, client, command, args, exec, true);
+    private int missing(CommandContext ctx, Client client, Command command, Args args) {
+        look(ctx, client, command, args, true);
         return missing;
     }
 
     private void look(
-            CommandContext ctx,
-            Client client,
-            Command command,
-            Args args,
-            boolean exec,
-            boolean count) {
+            CommandContext ctx, Client client, Command command, Args args, boolean count) {
         firstSlot = -1;
         sameSlot = true;
         keys = 0;
         missing = 0;
         countMissing = count;
         database = client.database();
-        if (!exec) {
+        if (!command.isExec()) {
             lookAt(ctx, command, args);
             return;
         }
