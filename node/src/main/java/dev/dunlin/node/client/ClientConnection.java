@@ -520,17 +520,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
     @Override
     public void send(Consumer<ReplyWriter> writer) {
-        processor.reply(this, writer);
+        processor.reply(this, writer, false);
     }
 
     @Override
     public void endWait(Consumer<ReplyWriter> writer) {
         // No later command of this client may run before the reply is queued.
         client.block(ANSWERED);
+        boolean vouched = processor.runsVouched();
         processor.outsideBatches(() -> {
             client.unblock();
             if (!client.wantsNoReply()) {
-                send(writer);
+                processor.reply(this, writer, vouched);
             }
             client.commandEnded();
             resume();

@@ -411,7 +411,9 @@ public final class CommandProcessor {
     }
 
     /// Queues a reply that is not part of a batch of this client.
-    void reply(ClientConnection connection, Consumer<ReplyWriter> writer) {
+    ///
+    /// @param vouchedBefore whether it tells of something that happened under a lease, which may have lapsed since
+    void reply(ClientConnection connection, Consumer<ReplyWriter> writer, boolean vouchedBefore) {
         // While another client's batch is running, the writer holds that client's replies.
         outsideBatches(() -> {
             reply.begin(connection.client().resp3());
@@ -423,7 +425,8 @@ public final class CommandProcessor {
                 connection.failed(e);
                 return;
             }
-            connection.queue(reply, vouches(), safety.dependence(safety.mark()), turn);
+            connection.queue(
+                    reply, vouchedBefore || vouches(), safety.dependence(safety.mark()), turn);
         });
     }
 
@@ -437,6 +440,11 @@ public final class CommandProcessor {
         } else {
             task.run();
         }
+    }
+
+    /// {@return whether commands are running that began on a primary with a valid lease}
+    boolean runsVouched() {
+        return replying && vouched;
     }
 
     /// {@return whether the node replies as a cluster's primary with a valid lease}

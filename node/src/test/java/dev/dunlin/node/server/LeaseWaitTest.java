@@ -40,6 +40,40 @@ class LeaseWaitTest {
         }
     }
 
+    /// The reply to a client that is woken is made after the batch that woke it, and by then the lease may be gone.
+    @Test
+    @Timeout(120)
+    void givenABlockedClient_whenTheLeaseLapsesBeforeItsReply_thenItDoesNotGetTheElement()
+            throws Exception {
+        String[] directives = {"cluster-node-timeout", "3000", "enable-debug-command", "yes"};
+        List<Node> nodes =
+                TestNodes.primaries(dir, directives, "0 5460", "5461 10922", "10923 16383");
+        Node primary = nodes.getFirst();
+        try (var consumer = new RawConnection(primary.port());
+                var producer = new RawConnection(primary.port())) {
+            consumer.send("BLPOP b 0\r\n");
+            TestNodes.await(
+                    "the consumer waits",
+                    30,
+                    () -> TestNodes.info(primary, "blocked_clients").equals("1"));
+            nodes.subList(1, 3).forEach(Node::close);
+
+            producer.send("RPUSH b job\r\nDEBUG SLEEP 4\r\n");
+
+            assertThat(replyOrNothing(consumer)).doesNotContain("job");
+        } finally {
+            nodes.forEach(Node::close);
+        }
+    }
+
+    private static String replyOrNothing(RawConnection connection) {
+        try {
+            return connection.reply();
+        } catch (UncheckedIOException closed) {
+            return "";
+        }
+    }
+
     /// {@return the reply, or an empty text when the node could not vouch for it and has closed the connection}
     private static String write(Node node) {
         try {
