@@ -90,7 +90,7 @@ import picocli.CommandLine.Spec;
             "  bench --server a=redis-server --server b=redis-server --quick",
             "                                                    the null experiment: ratios must be near 1.00",
             "  bench --beside valkey-9.1,redis-8.2               judged by the better of these programs",
-            "  bench --test start                                how long the first requests wait",
+            "  bench --test start,start_member                   how long the first requests wait, alone and in a cluster",
             "  bench --keep 2026-11-first-bar                    write results/kept/2026-11-first-bar.json"
         })
 public final class SideBySide implements Callable<Integer> {
@@ -104,8 +104,9 @@ public final class SideBySide implements Callable<Integer> {
     private static final String EVICTION = "eviction";
     private static final String CHURN = "churn";
     private static final String START = "start";
+    private static final String START_MEMBER = "start_member";
     private static final List<String> OTHER_TESTS =
-            List.of(MEMORY, MEMORY_TYPES, STALL, STALL_TYPES, EVICTION, CHURN, START);
+            List.of(MEMORY, MEMORY_TYPES, STALL, STALL_TYPES, EVICTION, CHURN, START, START_MEMBER);
 
     /// The names that `--test` takes.
     private static final class Tests extends ArrayList<String> {
@@ -374,11 +375,14 @@ public final class SideBySide implements Callable<Integer> {
             }
             report.churn(churn);
         }
-        List<ColdStartResult> starts = List.of();
-        if (asksFor(START)) {
-            var test = new ColdStartTest(pinning, effort);
-            starts = test.run(specs);
-            report.coldStart(starts, test.length());
+        List<ColdStartResult> starts = new ArrayList<>();
+        for (String name : List.of(START, START_MEMBER)) {
+            if (asksFor(name)) {
+                var test = new ColdStartTest(pinning, effort, name.equals(START_MEMBER));
+                List<ColdStartResult> rounds = test.run(specs);
+                report.coldStart(rounds, test.length());
+                starts.addAll(rounds);
+            }
         }
         PersistenceResult persistence =
                 new PersistenceTests(specs, pinning, effort, report)

@@ -79,7 +79,7 @@ class SideBySideTest {
                         "--rounds",
                         "1",
                         "--test",
-                        "start",
+                        "start,start_member",
                         "--beside",
                         "redis-server",
                         "--server",
@@ -94,8 +94,11 @@ class SideBySideTest {
                 new ObjectMapper()
                         .readTree(results.resolve("kept/kept.json").toFile())
                         .at("/starts");
-        assertThat(starts.findValuesAsText("server")).containsExactly("redis-server", "other");
-        assertThat(starts.at("/0/p50Millis").asDouble()).isPositive();
+        assertThat(starts.findValuesAsText("server"))
+                .containsExactly("redis-server", "other", "redis-server", "other");
+        assertThat(starts.findValuesAsText("member"))
+                .containsExactly("false", "false", "true", "true");
+        assertThat(starts.findValues("p50Millis")).allMatch(wait -> wait.asDouble() > 0);
     }
 
     @Test

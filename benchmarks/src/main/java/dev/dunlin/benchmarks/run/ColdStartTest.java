@@ -13,17 +13,21 @@ import java.util.ArrayList;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 
-/// Sends 20,000 SET a second from the moment at which a server first answers.
+/// Sends 20,000 SET a second from the moment at which a server first serves.
 public final class ColdStartTest {
     private static final int CLIENTS = 20;
 
     private final Pinning pinning;
     private final Effort effort;
+    private final boolean member;
 
     /// A test for servers that run where `pinning` says.
-    public ColdStartTest(Pinning pinning, Effort effort) {
+    ///
+    /// @param member whether they start as primaries of a cluster
+    public ColdStartTest(Pinning pinning, Effort effort, boolean member) {
         this.pinning = pinning;
         this.effort = effort;
+        this.member = member;
     }
 
     /// {@return for how long it sends: five seconds in a full run}
@@ -48,7 +52,10 @@ public final class ColdStartTest {
     }
 
     private ColdStartResult start(ServerSpec spec) throws IOException, InterruptedException {
-        try (ServerProcess server = ServerProcess.start(spec, pinning)) {
+        try (ServerProcess server =
+                member
+                        ? ServerProcess.startMember(spec, pinning)
+                        : ServerProcess.start(spec, pinning)) {
             Histogram waits =
                     SteadyLoad.run(
                             server.port(),
@@ -56,6 +63,7 @@ public final class ColdStartTest {
                             length());
             return new ColdStartResult(
                     spec.name(),
+                    member,
                     server.startNanos() / 1e9,
                     waits.getValueAtPercentile(50) / 1e6,
                     waits.getValueAtPercentile(99) / 1e6,

@@ -289,7 +289,8 @@ public final class Report {
         line(
                 format(
                         ROOT,
-                        "start: 20,000 SET/s for the first %.1f s after the first PONG; waits from when each was due",
+                        "start%s: 20,000 SET/s for the first %.1f s in which it serves; waits from when each was due",
+                        results.getFirst().member() ? " in a cluster" : "",
                         length.toMillis() / 1e3));
         line(
                 format(

@@ -32,6 +32,7 @@ public final class ServerProcess implements AutoCloseable {
     private static final Duration STOP_MAX = Duration.ofSeconds(20);
     private static final long RETRY_NANOS = 20_000_000;
     private static final int LOG_TAIL_CHARS = 2000;
+    private static final String CLUSTER_ENABLED = "cluster-enabled";
 
     private final ServerSpec spec;
     private final Path directory;
@@ -46,7 +47,12 @@ public final class ServerProcess implements AutoCloseable {
     private int tlsPort;
 
     private ServerProcess(
-            ServerSpec spec, Path directory, boolean keepsDirectory, Process process, int port)
+            ServerSpec spec,
+            Path directory,
+            boolean keepsDirectory,
+            Process process,
+            int port,
+            boolean member)
             throws IOException, InterruptedException {
         long startedNanos = System.nanoTime();
         this.spec = spec;
@@ -58,7 +64,7 @@ public final class ServerProcess implements AutoCloseable {
         this.killer = new Thread(() -> destroyAll(processes(process)));
         Runtime.getRuntime().addShutdownHook(killer);
         try {
-            control = awaitStart();
+            control = awaitStart(member);
             startNanos = System.nanoTime() - startedNanos;
             pid = Long.parseLong(control.info("server", "process_id"));
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -80,6 +86,20 @@ public final class ServerProcess implements AutoCloseable {
             ServerSpec spec, Pinning pinning, Map<String, String> directives)
             throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("dunlin-bench-");
+        return start(spec, pinning, directives, directory, false);
+    }
+
+    /// Starts the only primary of a cluster, as after a restart, and waits until it serves its slots.
+    public static ServerProcess startMember(ServerSpec spec, Pinning pinning)
+            throws IOException, InterruptedException {
+        Path directory = Files.createTempDirectory("dunlin-bench-");
+        Files.writeString(
+                directory.resolve("nodes.conf"),
+                "a".repeat(40)
+                        + " :0@0 myself,master - 0 0 1 connected 0-16383\n"
+                        + "vars currentEpoch 1 lastVoteEpoch 0\n");
+        Map<String, String> directives =
+                Map.of(CLUSTER_ENABLED, "yes", "cluster-port", Integer.toString(freePort()));
         return start(spec, pinning, directives, directory, false);
     }
 
@@ -113,10 +133,11 @@ public final class ServerProcess implements AutoCloseable {
                         .redirectErrorStream(true)
                         .redirectOutput(directory.resolve("output").toFile())
                         .start();
-        return new ServerProcess(spec, directory, keepsDirectory, process, port);
+        return new ServerProcess(
+                spec, directory, keepsDirectory, process, port, all.containsKey(CLUSTER_ENABLED));
     }
 
-    /// {@return time from the start of the process until it answered PING, and so had loaded its files}
+    /// {@return time from the start of the process until it served, and so had loaded its files}
     public long startNanos() {
         return startNanos;
     }
@@ -175,13 +196,14 @@ public final class ServerProcess implements AutoCloseable {
         stop();
     }
 
-    private ControlClient awaitStart() throws IOException, InterruptedException {
+    private ControlClient awaitStart(boolean member) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + START_MAX.toNanos();
         while (true) {
             try {
                 var client = new ControlClient(port);
                 try {
-                    client.ask("PING");
+                    // A member answers PING while the cluster is still down.
+                    client.ask(member ? new String[] {"EXISTS", "key"} : new String[] {"PING"});
                     return client;
                 } catch (IOException e) {
                     client.close(); // still loading, or not a Redis: the deadline decides
@@ -192,7 +214,7 @@ public final class ServerProcess implements AutoCloseable {
                 if (ended || System.nanoTime() - deadline > 0) {
                     throw new IOException(
                             spec.name()
-                                    + (ended ? " ended at its start" : " does not answer PING")
+                                    + (ended ? " ended at its start" : " does not serve")
                                     + "; its output ends with:\n"
                                     + outputTail(),
                             e);
