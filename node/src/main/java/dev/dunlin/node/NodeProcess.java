@@ -127,18 +127,28 @@ final class NodeProcess {
         CompletableFuture<Boolean> ready =
                 all(nodes, Node::ready).handle((_, failure) -> failure == null);
         CompletableFuture<Object> stopping = CompletableFuture.anyOf(signalled, ended);
+        CompletableFuture<Void> warm = warmUpBeside(stopping);
         CompletableFuture.anyOf(ready, stopping).join();
         if (ready.getNow(false)) {
             supervisor.ready();
-            if (!warmUp.comesFirst()) {
-                warmUp.run(stopping::isDone);
-            }
+            warm.join();
             CompilerThreads.giveWay();
             CompilerThreads.keepTurnsShort(stopping::isDone);
         }
         stopping.join();
         supervisor.stopping();
+        // The scratch node must not leave its files behind.
+        warm.join();
         return ended.join();
+    }
+
+    /// {@return what completes when the warm-up is over}
+    private CompletableFuture<Void> warmUpBeside(CompletableFuture<?> stopping) {
+        if (warmUp.comesFirst()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return CompletableFuture.runAsync(
+                () -> warmUp.run(stopping::isDone), Thread.ofPlatform().name("warm-up")::start);
     }
 
     private void endOn(String signal, Setting<List<String>> options) {

@@ -20,8 +20,9 @@ public final class WarmUp {
     private static final String VARIABLE = "DUNLIN_WARM_UP_MS";
     private static final long BEFORE_START_MS = 1500;
 
-    /// Nobody waits for this one, and a cluster has more code to compile.
-    private static final long AFTER_START_MS = 2000;
+    /// A primary of a cluster waits 2 s for news before it serves. The scratch node must be gone by then, or the first clients wait for it.
+    /// So this time includes the scratch node's own start.
+    private static final long BESIDE_START_MS = 1800;
 
     private static final long MS_MAX = 60_000;
 
@@ -48,12 +49,12 @@ public final class WarmUp {
                         settings.text(Directives.APPEND_ONLY));
         clustered = settings.get(Directives.CLUSTER_ENABLED);
         awaited = clustered || !settings.get(Directives.REPLICA_OF).isEmpty();
-        long usualMs = awaited ? AFTER_START_MS : BEFORE_START_MS;
+        long usualMs = awaited ? BESIDE_START_MS : BEFORE_START_MS;
         lengthMs = length.isEmpty() ? usualMs : Long.parseLong(length);
     }
 
-    /// {@return whether it comes before the node starts} Otherwise it comes after: other nodes are waiting for a member of a cluster or a replica,
-    /// and its clients come later.
+    /// {@return whether it comes before the node starts} Otherwise it runs while the node loads and joins: other nodes are waiting for a member of a
+    /// cluster or a replica, and its clients come later.
     public boolean comesFirst() {
         return !awaited;
     }
@@ -68,21 +69,21 @@ public final class WarmUp {
         } catch (IOException e) {
             LOG.warn("not warmed up, so the first seconds are slow reason=\"{}\"", e.toString());
         }
-        if (comesFirst()) {
-            // Otherwise the first clients wait while all that the start has left is copied.
-            System.gc();
-        }
+        // Otherwise the first clients wait while all that the start has left is copied.
+        System.gc();
     }
 
     /// {@return how many rounds there were}
     private int exercise(BooleanSupplier stopped) throws IOException {
+        long calledNs = System.nanoTime();
         try (var nodes = new ScratchNodes();
                 var exercise =
                         new Exercise(
                                 clustered
                                         ? nodes.startCluster(ScratchNodes.OWNER, options)
                                         : nodes.startAlone(options))) {
-            long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(lengthMs);
+            long fromNs = comesFirst() ? System.nanoTime() : calledNs;
+            long endNs = fromNs + TimeUnit.MILLISECONDS.toNanos(lengthMs);
             while (System.nanoTime() - endNs < 0 && !stopped.getAsBoolean()) {
                 exercise.round();
             }

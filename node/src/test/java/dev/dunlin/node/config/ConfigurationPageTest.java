@@ -36,7 +36,7 @@ class ConfigurationPageTest {
             | `--nodes N` | 1 | run N nodes in one process, on ports that follow each other, with a directory for each |
             | `DUNLIN_HEAP` | `256m` | Java heap, for connections and bookkeeping; data is not in it |
             | `DUNLIN_DIRECT` | `4g` | most memory for buffers of clients, replicas and files |
-            | `DUNLIN_WARM_UP_MS` | `1500` or `2000` | how long the code is exercised at a start: 1.5 s before a node that stands alone serves, 2 s while any other already does |
+            | `DUNLIN_WARM_UP_MS` | `1500` or `1800` | how long the code is exercised at a start: 1.5 s before a node that stands alone serves, 1.8 s while any other loads and joins |
 
             ## Directives
 

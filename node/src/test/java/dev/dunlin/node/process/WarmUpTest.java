@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.process;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.server.TestNodes;
@@ -15,7 +14,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Nodes that start as they do for users. All other tests turn the warm-up off.
 class WarmUpTest {
@@ -36,22 +35,37 @@ class WarmUpTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"no, warmed up rounds, ready port", "yes, ready port, warmed up rounds"})
-    void givenTheDefault_whenANodeStarts_thenItIsExercisedAndShowsNoTraceOfIt(
-            String cluster, String first, String second) throws Exception {
+    @ValueSource(strings = {"no", "yes"})
+    void givenTheDefault_whenANodeStarts_thenItIsExercisedAndShowsNoTraceOfIt(String cluster)
+            throws Exception {
         Path temporary = Files.createDirectory(dir.resolve("tmp"));
         try (Started node = start("", temporary, cluster)) {
-            node.awaitOutput(second);
-            TestNodes.await(
-                    "no file is left",
-                    60,
-                    () -> requireNonNull(temporary.toFile().list()).length == 0);
+            node.awaitOutput("ready port");
+            node.awaitOutput("warmed up rounds");
 
+            assertThat(temporary).isEmptyDirectory();
             assertThat(node.output())
-                    .containsSubsequence(first, second)
                     .containsOnlyOnce("ready port")
                     .doesNotContain("ERROR", "dunlin-warm-up", "state=ok");
             assertThat(node.ask("INFO", "everything")).doesNotContain("cmdstat_set", "db0:");
+            if (cluster.equals("no")) {
+                assertThat(node.output()).containsSubsequence("warmed up rounds", "ready port");
+            }
+        }
+    }
+
+    @Test
+    void givenAMemberThatIsStillExercised_whenItIsStopped_thenItHasAnsweredAndLeavesNoFile()
+            throws Exception {
+        Path temporary = Files.createDirectory(dir.resolve("tmp"));
+        try (Started node = start("60000", temporary, "yes")) {
+            assertThat(node.ask("PING")).isEqualTo("+PONG");
+            assertThat(node.output()).doesNotContain("warmed up");
+
+            node.signal("TERM");
+
+            assertThat(node.status()).isZero();
+            assertThat(temporary).isEmptyDirectory();
         }
     }
 
