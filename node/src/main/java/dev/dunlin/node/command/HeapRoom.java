@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import static dev.dunlin.node.heap.HeapBudget.UNCHECKED_BYTES;
+
+import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.resp.RespError;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -14,12 +17,6 @@ public final class HeapRoom {
     static final RespError FULL =
             RespError.of(
                     "ERR the command needs more of the Java heap than is free; raise DUNLIN_HEAP");
-
-    /// Less than this always fits into the part of the heap that is kept free.
-    private static final int UNCHECKED_BYTES = 1 << 20;
-
-    /// An array has to fit into the old generation, which has two thirds of the heap.
-    private static final long USABLE_BYTES = Runtime.getRuntime().maxMemory() / 3 * 2;
 
     /// What it takes to sort or log an element: an object that refers to it, and places in lists.
     private static final int ELEMENT_BYTES = 40;
@@ -64,12 +61,7 @@ public final class HeapRoom {
 
     /// @throws CommandException unless so many bytes are free
     public static void require(long bytes) {
-        if (bytes >= UNCHECKED_BYTES && bytes > freeBytes()) {
-            CommandException.check(bytes <= USABLE_BYTES, FULL);
-            // Most of what is in use may be garbage.
-            System.gc();
-            CommandException.check(bytes <= freeBytes(), FULL);
-        }
+        CommandException.check(HeapBudget.hasRoom(bytes), FULL);
     }
 
     /// Requires room for what a write copies after it has changed something, when it is too late to refuse it.
@@ -91,10 +83,5 @@ public final class HeapRoom {
                                     .mapToLong(i -> (long) ELEMENT_BYTES + args.bytes(i))
                                     .sum());
         }
-    }
-
-    private static long freeBytes() {
-        Runtime runtime = Runtime.getRuntime();
-        return USABLE_BYTES - (runtime.totalMemory() - runtime.freeMemory());
     }
 }
