@@ -2,6 +2,7 @@
 package dev.dunlin.node.replication;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.clusterbus.model.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,10 +13,14 @@ import java.util.Optional;
 /// commands to send and the outcome come out.
 ///
 /// ```
-/// AWAIT_PONG -> AWAIT_REPLIES (AUTH, REPLCONF ..., pipelined) -> AWAIT_PSYNC -> DONE
-///      |                |                                             |
-///      +----------------+---------------------------------------------+-> DONE with GiveUp
+/// AWAIT_PONG -> AWAIT_REPLIES (AUTH, REPLCONF ..., pipelined) -> [AWAIT_NODE_ID] -> AWAIT_PSYNC -> DONE
+///      |                |                                              |                 |
+///      +----------------+----------------------------------------------+-----------------+-> DONE with GiveUp
 /// ```
+///
+/// In a cluster, another node may have started at the primary's address. So the replica checks the node id before PSYNC: with
+/// [#NODE_ID_OPTION], or with CLUSTER MYID if the primary does not know that option. If the replica's user may run neither, the
+/// sync goes on without the check.
 ///
 /// Each line from the primary answers one command, in order; an empty line is a keepalive. Connecting may take `timeoutMs`, and
 /// so may the handshake after it. A keepalive before the reply to PSYNC restarts that time.
@@ -24,6 +29,12 @@ import java.util.Optional;
 public final class PsyncHandshake {
     /// Longest line accepted.
     public static final int LINE_BYTES_MAX = 4096;
+
+    /// The option of REPLCONF that names the node id which the replica expects. Another node answers with [#WRONG_NODE].
+    public static final String NODE_ID_OPTION = "dunlin-node-id";
+
+    /// The error code of a node that does not have the expected id.
+    public static final String WRONG_NODE = "WRONGNODE";
 
     /// The version of Valkey whose files we can read. Valkey 9 sends the times of hash fields only to replicas that name it or a later one.
     private static final String VALKEY_VERSION = "9.0.0";
@@ -71,6 +82,8 @@ public final class PsyncHandshake {
         AUTH_REFUSED,
         /// The primary is loading, or has no link to its own primary. A later attempt may succeed.
         NOT_READY,
+        /// The node at the primary's address has another node id, or is not in cluster mode.
+        WRONG_NODE,
         /// The peer refused to take over as primary.
         FAILOVER_REFUSED,
         /// The primary was silent for too long.
@@ -93,25 +106,35 @@ public final class PsyncHandshake {
         AWAIT_CONNECTION,
         AWAIT_PONG,
         AWAIT_REPLIES,
+        AWAIT_NODE_ID,
         AWAIT_PSYNC,
         DONE
     }
 
     private enum Expected {
         AUTH,
-        REPLCONF
+        REPLCONF,
+        NODE_ID
     }
 
     private final Identity identity;
+    private final Optional<NodeId> primaryId;
     private final PsyncRequest request;
     private final long timeoutMs;
     private final ArrayDeque<Expected> expected = new ArrayDeque<>();
     private State state = State.AWAIT_CONNECTION;
     private long lastHeardMs;
 
+    /// @param primaryId the node id that the primary must have; empty outside a cluster
     /// @param timeoutMs `repl-timeout`
     /// @param startedMs when the connection attempt began
-    public PsyncHandshake(Identity identity, PsyncRequest request, long timeoutMs, long startedMs) {
+    public PsyncHandshake(
+            Identity identity,
+            Optional<NodeId> primaryId,
+            PsyncRequest request,
+            long timeoutMs,
+            long startedMs) {
+        this.primaryId = primaryId;
         this.identity = identity;
         this.request = request;
         this.timeoutMs = timeoutMs;
@@ -158,6 +181,9 @@ public final class PsyncHandshake {
             case AWAIT_CONNECTION, DONE -> throw Invariant.broken("line in state " + state);
             case AWAIT_PONG -> line.isEmpty() ? List.of() : onPong(line);
             case AWAIT_REPLIES -> line.isEmpty() ? List.of() : onReply(line);
+            // The id is a bulk string: a line with its length comes first.
+            case AWAIT_NODE_ID ->
+                    line.isEmpty() || line.startsWith("$") ? List.of() : onNodeId(line);
             case AWAIT_PSYNC -> {
                 lastHeardMs = nowMs;
                 yield line.isEmpty() ? List.of() : onPsyncReply(line);
@@ -197,6 +223,10 @@ public final class PsyncHandshake {
                         ReplicaOptions.FIELD_TIMES,
                         "version",
                         VALKEY_VERSION));
+        primaryId.ifPresent(id -> {
+            actions.add(command("REPLCONF", NODE_ID_OPTION, id.value()));
+            expected.add(Expected.NODE_ID);
+        });
         state = State.AWAIT_REPLIES;
         return actions;
     }
@@ -210,13 +240,49 @@ public final class PsyncHandshake {
     }
 
     private List<Action> onReply(String line) {
-        // An old primary may not know every option, so errors are ignored.
-        if (expected.remove() == Expected.AUTH && line.startsWith("-")) {
+        Expected answered = expected.remove();
+        if (answered == Expected.AUTH && line.startsWith("-")) {
             return giveUp(Failure.AUTH_REFUSED, line);
         }
-        if (!expected.isEmpty()) {
-            return List.of();
+        if (answered == Expected.NODE_ID && line.startsWith("-")) {
+            if (!isUnsupported(line)) {
+                return nodeIdRefused(line);
+            }
+            state = State.AWAIT_NODE_ID;
+            return List.of(command("CLUSTER", "MYID"));
         }
+        // An old primary may not know every option, so other errors are ignored.
+        return expected.isEmpty() ? psync() : List.of();
+    }
+
+    private List<Action> onNodeId(String line) {
+        if (line.startsWith("-")) {
+            return isUnsupported(line) ? psync() : nodeIdRefused(line);
+        }
+        NodeId wanted = primaryId.orElseThrow();
+        return line.equals(wanted.value())
+                ? psync()
+                : giveUp(Failure.WRONG_NODE, "this is node " + line + ", not " + wanted);
+    }
+
+    /// {@return whether the error says that the primary lacks the command or option, or that our user may not run it}
+    private static boolean isUnsupported(String error) {
+        return error.startsWith("-NOPERM")
+                || error.startsWith("-ERR Unrecognized REPLCONF option")
+                || error.startsWith("-ERR unknown command");
+    }
+
+    private List<Action> nodeIdRefused(String error) {
+        Failure failure =
+                switch (error.split(" ", 2)[0]) {
+                    case "-NOAUTH" -> Failure.AUTH_REFUSED;
+                    case "-" + WRONG_NODE, "-ERR" -> Failure.WRONG_NODE;
+                    default -> Failure.NOT_READY;
+                };
+        return giveUp(failure, error);
+    }
+
+    private List<Action> psync() {
         state = State.AWAIT_PSYNC;
         String offset = Long.toString(request.nextByte());
         return List.of(

@@ -2,6 +2,7 @@
 package dev.dunlin.node.replication;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.node.loop.Failures;
 import dev.dunlin.node.loop.ReceiveBuffers;
 import io.netty.bootstrap.Bootstrap;
@@ -107,6 +108,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
             ReplicationHost host,
             EventLoop loop,
             Owner owner,
+            Optional<NodeId> primaryId,
             PsyncRequest request) {
         this.state = state;
         this.config = config;
@@ -115,7 +117,8 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         this.owner = owner;
         this.heardMs = host.nowMs();
         this.handshake =
-                new PsyncHandshake(config.identity(), request, config.timeoutMs(), host.nowMs());
+                new PsyncHandshake(
+                        config.identity(), primaryId, request, config.timeoutMs(), host.nowMs());
     }
 
     // ---- From the owner ----

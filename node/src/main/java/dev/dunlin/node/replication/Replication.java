@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.clusterbus.model.NodeId;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
@@ -37,6 +38,7 @@ public final class Replication implements AutoCloseable {
 
     private ReplicationConfig config;
     private @Nullable Primary primary;
+    private Optional<NodeId> primaryId = Optional.empty();
     private @Nullable ReplicaLink link;
     private final DataAge age = new DataAge();
     private String lastLinkFailure = "";
@@ -225,17 +227,23 @@ public final class Replication implements AutoCloseable {
 
     /// REPLICAOF host port. The data is kept until the primary has decided between a partial and a full sync.
     public void follow(String primaryHost, int primaryPort) {
-        follow(primaryHost, primaryPort, true);
+        follow(new Primary(primaryHost, primaryPort), Optional.empty(), true);
     }
 
-    /// Same, but says whether the data may be that of the primary's shard. If not, only a full sync will do.
-    public void follow(String primaryHost, int primaryPort, boolean sameShard) {
-        Primary wanted = new Primary(primaryHost, primaryPort);
-        if (wanted.equals(primary)) {
+    /// Follows the primary that the cluster names, and no other node that answers at its address.
+    ///
+    /// @param sameShard whether the data may be that of the primary's shard. If not, only a full sync will do
+    public void follow(NodeId id, String primaryHost, int primaryPort, boolean sameShard) {
+        follow(new Primary(primaryHost, primaryPort), Optional.of(id), sameShard);
+    }
+
+    private void follow(Primary wanted, Optional<NodeId> id, boolean sameShard) {
+        if (wanted.equals(primary) && id.equals(primaryId)) {
             return;
         }
         boolean wasPrimary = primary == null;
         primary = wanted;
+        primaryId = id;
         log().publish();
         log().follow();
         waits.cancelAll();
@@ -289,7 +297,8 @@ public final class Replication implements AutoCloseable {
         if (failover.isUnderWay()) {
             request = request.handingOver();
         }
-        ReplicaLink next = new ReplicaLink(state, config, host, loop, linkOwner, request);
+        ReplicaLink next =
+                new ReplicaLink(state, config, host, loop, linkOwner, primaryId, request);
         link = next;
         next.throttle(throttled);
         host.linkChanged(LinkState.CONNECTING);

@@ -204,7 +204,7 @@ final class ClusterOrders implements ClusterMember.Orders {
                 "replicating from node={} addr={}:{} full_sync={}", newPrimary, ip, port, fullSync);
         primary = newPrimary;
         restore(false);
-        replication.follow(ip, port, !fullSync);
+        replication.follow(newPrimary, ip, port, !fullSync);
         report();
         retryHeld.run();
     }

@@ -3,6 +3,7 @@ package dev.dunlin.node.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.model.NodeId;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,11 +70,13 @@ class DataAgeTest {
                 var node = new FakeNode(directory, FakeNode.config())) {
             node.run(replication -> {
                 replication.restore(new SnapshotCut(A, 50, 0), false);
-                replication.follow("127.0.0.1", primary.port(), false);
+                replication.follow(new NodeId("c".repeat(40)), "127.0.0.1", primary.port(), false);
             });
             assertThat(node.on(() -> node.replication().hasData())).isFalse();
             assertThat(node.on(() -> node.replication().dataOffset())).isZero();
             try (var connection = primary.acceptPsync()) {
+                connection.expect("REPLCONF dunlin-node-id " + "c".repeat(40));
+                connection.send("+OK\r\n");
                 assertThat(connection.next()).isEqualTo("PSYNC ? -1");
                 connection.send(fullSync);
                 connection.expect("REPLCONF ACK 100");

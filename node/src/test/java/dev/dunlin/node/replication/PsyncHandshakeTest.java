@@ -4,6 +4,7 @@ package dev.dunlin.node.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.node.replication.PsyncHandshake.Action;
 import dev.dunlin.node.replication.PsyncHandshake.Event;
 import dev.dunlin.node.replication.PsyncHandshake.Failure;
@@ -22,7 +23,7 @@ class PsyncHandshakeTest {
     private final List<String> transcript = new ArrayList<>();
 
     private static PsyncHandshake handshake(Identity identity, PsyncRequest request) {
-        return new PsyncHandshake(identity, request, 60_000, 0);
+        return new PsyncHandshake(identity, Optional.empty(), request, 60_000, 0);
     }
 
     /// Feeds the primary's lines and writes down both sides.
@@ -179,6 +180,42 @@ class PsyncHandshakeTest {
         handshake.step(new Event.Line("", 50_000));
         assertThat(handshake.step(new Event.Tick(109_999))).isEmpty();
         assertThat(handshake.step(new Event.Tick(110_000))).hasSize(1);
+    }
+
+    /// {@return the last step of a handshake with the cluster node `c...c`, after these answers to the checks of its id}
+    private String afterIdCheck(String... answers) {
+        var handshake =
+                new PsyncHandshake(
+                        PLAIN,
+                        Optional.of(new NodeId("c".repeat(40))),
+                        PsyncRequest.after(A, 9),
+                        60_000,
+                        0);
+        List<String> lines = new ArrayList<>(List.of("+PONG", "+OK", "+OK"));
+        lines.addAll(List.of(answers));
+        return talk(handshake, lines.toArray(String[]::new)).getLast();
+    }
+
+    @Test
+    void givenAPrimaryThatKnowsTheOption_whenItsIdIsChecked_thenOnlyTheRightNodeGetsPsync() {
+        assertThat(afterIdCheck("+OK")).startsWith("> PSYNC");
+        assertThat(afterIdCheck("-WRONGNODE this is node d")).startsWith("give up WRONG_NODE");
+        assertThat(afterIdCheck("-LOADING wait")).startsWith("give up NOT_READY");
+        assertThat(afterIdCheck("-NOAUTH required")).startsWith("give up AUTH_REFUSED");
+        assertThat(transcript).doesNotContain("> CLUSTER MYID");
+    }
+
+    @Test
+    void givenAPrimaryWithoutTheOption_whenItsIdIsChecked_thenClusterMyIdDecides() {
+        String unknown = "-ERR Unrecognized REPLCONF option: dunlin-node-id";
+
+        assertThat(afterIdCheck(unknown)).isEqualTo("> CLUSTER MYID");
+        assertThat(afterIdCheck(unknown, "$40", "c".repeat(40))).startsWith("> PSYNC");
+        assertThat(afterIdCheck(unknown, "$40", "d".repeat(40))).startsWith("give up WRONG_NODE");
+        assertThat(afterIdCheck(unknown, "-ERR This instance has cluster support disabled"))
+                .startsWith("give up WRONG_NODE");
+        assertThat(afterIdCheck(unknown, "-LOADING wait")).startsWith("give up NOT_READY");
+        assertThat(afterIdCheck(unknown, "-NOPERM not for this user")).startsWith("> PSYNC");
     }
 
     @Test

@@ -18,6 +18,7 @@ import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.keyspace.MovingSlots;
 import dev.dunlin.node.replication.Failover;
 import dev.dunlin.node.replication.LinkState;
+import dev.dunlin.node.replication.PsyncHandshake;
 import dev.dunlin.node.replication.ReplicaProgress;
 import dev.dunlin.node.replication.ReplicaSession;
 import dev.dunlin.node.replication.ReplicaState;
@@ -89,11 +90,29 @@ public final class ReplicationCommands {
             }
             return;
         }
+        if (args.count() == 3 && args.is(1, PsyncHandshake.NODE_ID_OPTION)) {
+            requireNodeId(ctx, args.text(2));
+            reply.ok();
+            return;
+        }
         Optional<String> line =
                 ctx.services()
                         .replication()
                         .replconf(ctx.client().link().replicaSession(), words(args, 1));
         line.ifPresent(text -> answer(text, reply));
+    }
+
+    /// A replica in a cluster asks whether this node is the one that it should follow.
+    private static void requireNodeId(CommandContext ctx, String expected) {
+        if (!ctx.services().clusterEnabled()) {
+            throw new CommandException(
+                    RespError.of(PsyncHandshake.WRONG_NODE + " this node is not in cluster mode"));
+        }
+        String id = ClusterCommands.member(ctx).view().myself().value();
+        if (!id.equals(expected)) {
+            throw new CommandException(
+                    RespError.of(PsyncHandshake.WRONG_NODE + " this is node " + id));
+        }
     }
 
     private static void psync(CommandContext ctx, Args args, ReplyWriter reply) {
