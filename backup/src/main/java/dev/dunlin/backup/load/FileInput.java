@@ -121,7 +121,15 @@ public final class FileInput implements Input {
                 if (offset == 0 || !part.path().toString().endsWith(".rdb")) {
                     commands(part, offset, replay.log(), phase);
                 }
-            } catch (RdbFormatException | AofFormatException e) {
+            } catch (RdbFormatException e) {
+                String nextStep = e.nextStep();
+                throw nextStep == null
+                        ? damaged(part.path(), String.valueOf(e.getMessage()))
+                        : new Trouble(
+                                Trouble.Kind.PRECONDITION,
+                                "cannot import " + part.path() + ": " + e.reason(),
+                                nextStep);
+            } catch (AofFormatException e) {
                 throw damaged(part.path(), String.valueOf(e.getMessage()));
             }
         }

@@ -12,6 +12,7 @@ import dev.dunlin.node.persistence.rdb.RdbType;
 import dev.dunlin.node.persistence.rdb.RdbValue;
 import dev.dunlin.node.persistence.rdb.ValueCommands;
 import dev.dunlin.node.persistence.rdb.VectorElements;
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.StreamPart;
 import java.io.IOException;
 import java.io.InputStream;
@@ -124,14 +125,16 @@ public final class Replay {
             case RdbValue.Sketch _, VectorElements _ -> restore(key, reader);
             case RdbValue.Collection collection -> commands.collection(key, collection);
             case RdbValue.StreamParts parts -> stream(key, parts, reader);
-            case RdbValue.Opaque _ ->
+            case RdbValue.Opaque(String module) ->
                     throw new Trouble(
                             Trouble.Kind.PRECONDITION,
                             "the key "
                                     + CommandText.shown(key)
                                     + " of "
                                     + input.name()
-                                    + " belongs to a module that Dunlin does not have",
+                                    + " belongs to a module that Dunlin does not have ("
+                                    + module
+                                    + ")",
                             "--skip-modules leaves such keys out");
         }
     }
@@ -141,14 +144,20 @@ public final class Replay {
         List<StreamPart> taken = new ArrayList<>();
         long bytes = 0;
         // Redis 7.0 cannot read the newest form. WAITAOF came with the release that can.
-        boolean readable = parts.type() != RdbType.STREAM_3 || pass.target().hasCommand("WAITAOF");
+        boolean readable =
+                parts.type().code() < RdbType.STREAM_3.code()
+                        || pass.target().hasCommand("WAITAOF");
         while (readable && bytes <= WHOLE_STREAM_BYTES_MAX) {
             StreamPart part = parts.next();
             if (part == null) {
                 restore(key, reader);
                 return;
             }
-            taken.add(part);
+            // The reader frees a long node when it moves on.
+            taken.add(
+                    part instanceof StreamPart.Node(long ms, long seq, Blob listpack)
+                            ? new StreamPart.Node(ms, seq, Blob.of(listpack.array()))
+                            : part);
             bytes += part.bytes();
         }
         reader.dropPayload();
@@ -170,7 +179,7 @@ public final class Replay {
         commands.command("RESTORE", key, 0, payload);
     }
 
-    private void send(List<byte[]> command) throws IOException {
-        out.send(database, slot, pass.timed(command));
+    private void send(List<Blob> command) throws IOException {
+        out.send(database, slot, pass.timed(ValueCommands.arrays(command)));
     }
 }

@@ -132,6 +132,12 @@ public final class Snapshot {
 
     /// {@return the error for data of this server that makes no sense}
     public Trouble unreadable(Exception cause) {
+        if (cause instanceof RdbFormatException format && format.nextStep() != null) {
+            return new Trouble(
+                    Trouble.Kind.PRECONDITION,
+                    "cannot read the data of " + shard.address() + ": " + format.reason(),
+                    format.nextStep());
+        }
         return new Trouble(
                 Trouble.Kind.FAILED,
                 "cannot read the data of " + shard.address() + ": " + cause.getMessage(),

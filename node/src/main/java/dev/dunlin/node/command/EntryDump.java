@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.keyspace.TimedHash;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.persistence.rdb.DumpPayload;
@@ -18,14 +19,27 @@ import io.netty.buffer.ByteBuf;
 public final class EntryDump {
     private EntryDump() {}
 
-    /// {@return the DUMP payload of an entry, which the caller must release}
-    ///
-    /// @param seenAtMs Unix time; fields of a hash that expire before it are left out
-    public static ByteBuf of(CommandContext ctx, int ref, long seenAtMs) {
-        return of(ctx, ref, seenAtMs, DataFormat.COMMON);
+    /// {@return `rdb-format`}
+    public static DataFormat configuredFormat(CommandContext ctx) {
+        return DataFormat.of(ctx.services().settings().get(Directives.RDB_FORMAT));
     }
 
-    /// Same, for servers that have a format of their own for hashes whose fields expire.
+    /// {@return the format in which to write an entry: `wanted` for a hash with field TTLs, which is the only value that differs}
+    public static DataFormat formatFor(CommandContext ctx, int ref, DataFormat wanted) {
+        long entry = ctx.entry(ref);
+        return TimedHash.is(Entry.kind(entry)) && TimedHash.dueMs(entry) != TimedHash.NEVER
+                ? wanted
+                : DataFormat.COMMON;
+    }
+
+    /// {@return the DUMP payload of an entry as `rdb-format` says, which the caller must release}
+    public static ByteBuf of(CommandContext ctx, int ref, long seenAtMs) {
+        return of(ctx, ref, seenAtMs, formatFor(ctx, ref, configuredFormat(ctx)));
+    }
+
+    /// Same, in a given format.
+    ///
+    /// @param seenAtMs Unix time; [DataFormat#COMMON] leaves out fields that expire before it, and the others write their TTLs
     public static ByteBuf of(CommandContext ctx, int ref, long seenAtMs, DataFormat format) {
         SlicedDump dump = format == DataFormat.COMMON ? null : inSlices(ctx, ref, format);
         ByteBuf out = dump == null ? SlicedDump.bufferFor(ctx.keyspace(), ref) : dump.payload();

@@ -6,10 +6,12 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.pubsub.PubSub;
+import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.tracking.Tracking;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The parts of a node that commands use besides the keyspace.
@@ -30,6 +32,11 @@ public interface NodeServices {
 
     /// {@return the node's role, log, replicas and link to its primary}
     Replication replication();
+
+    /// {@return the format with field TTLs that the connected replicas read, if any names one}
+    default Optional<DataFormat> formatOfReplicas() {
+        return replication().formatOfReplicas();
+    }
 
     /// {@return the part that sends keys to other nodes}
     Migrator migrator();

@@ -144,7 +144,7 @@ public final class Directives {
     public static final Setting<Boolean> RDB_COMPRESSION = DUMP_FILE.mutable("rdbcompression", yesNo(), true,
             "compress strings");
     public static final Setting<String> RDB_FORMAT = DUMP_FILE.mutable("rdb-format", oneOf("redis", "valkey", "common"), "redis",
-            "which servers can read saved hashes whose fields expire: Redis from 7.4 on, Valkey from 9.0 on, or all, which then keep these fields for ever; Dunlin reads each of them");
+            "how dumps, DUMP and `redis-cli --rdb` write field TTLs: for Redis 7.4 and later, for Valkey 9 and later, or not at all (`common`), which also lets older servers be replicas and MIGRATE targets; Dunlin reads each format");
     public static final Setting<Boolean> RDB_CHECKSUM = DUMP_FILE.fixed("rdbchecksum", yesNo(), true,
             "write a checksum at the end of the file, and verify it when loading");
     public static final Setting<Boolean> RDB_SAVE_INCREMENTAL_FSYNC = DUMP_FILE.mutable("rdb-save-incremental-fsync", yesNo(), true,
@@ -222,6 +222,8 @@ public final class Directives {
             "seconds without a sign of life after which a replication link is closed");
     public static final Setting<Integer> REPL_PING_REPLICA_PERIOD = REPLICATION.mutable("repl-ping-replica-period", integer(1, MAX), 10,
             "seconds between two pings to replicas", "repl-ping-slave-period");
+    public static final Setting<Boolean> REPL_ASSUME_FIELD_TTLS = REPLICATION.mutable("repl-assume-field-ttls", yesNo(), false,
+            "send field TTLs to replicas that do not announce that they read them, such as Redis 7.4; otherwise their full sync is refused while any field has a TTL");
     public static final Setting<Boolean> REPL_DISKLESS_SYNC = REPLICATION.mutable("repl-diskless-sync", yesNo(), true,
             "send a new replica the data set while it is being written, not from a file");
     public static final Setting<Integer> REPL_DISKLESS_SYNC_DELAY = REPLICATION.mutable("repl-diskless-sync-delay", integer(0, MAX), 5,

@@ -372,4 +372,16 @@ public final class Keyspace implements AutoCloseable {
         }
         allocator.close();
     }
+
+    /// {@return whether a field of any hash has a TTL}
+    public boolean hasFieldTtls() {
+        for (int number = 0; number < databases(); number++) {
+            int first = database(number).firstTimed();
+            if (first != Allocator.NULL
+                    && TimedHash.dueMs(allocator().address(first)) != TimedHash.NEVER) {
+                return true;
+            }
+        }
+        return false;
+    }
 }

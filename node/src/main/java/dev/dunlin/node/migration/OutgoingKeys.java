@@ -2,10 +2,9 @@
 package dev.dunlin.node.migration;
 
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.KeyName;
 import dev.dunlin.node.command.MigrateRequest;
-import dev.dunlin.node.keyspace.TimedHash;
-import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.resp.RespError;
@@ -18,11 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The keys of one MIGRATE: which are to be sent next, and what the target has said about the others.
 ///
-/// Nobody says what kind of server the target is. So a hash whose fields expire is offered as Redis writes it, then as Valkey does, and at
-/// last in the form that all servers read, in which they lose the times.
+/// Nobody says what kind of server the target is. So a hash whose fields expire is offered as Redis writes it, then as Valkey does. The form
+/// that all servers read loses the field TTLs, so it is the last resort only with `rdb-format common`.
 ///
 /// Thread: owned by the node's loop.
 final class OutgoingKeys {
+    private static final int KEY_BYTES_SHOWN = 128;
+
     private record Attempt(KeyName key, DataFormat format) {}
 
     private final CommandContext context;
@@ -100,8 +101,7 @@ final class OutgoingKeys {
             unsent.remove();
             return;
         }
-        DataFormat format =
-                TimedHash.is(Entry.kind(context.entry(ref))) ? attempt.format : DataFormat.COMMON;
+        DataFormat format = EntryDump.formatFor(context, ref, attempt.format);
         if (SlicedDump.isLong(context.keyspace(), ref)) {
             longKey = new LongKey(context, attempt.key, mode, format);
         } else {
@@ -134,16 +134,24 @@ final class OutgoingKeys {
                 && attempt.format != DataFormat.COMMON
                 && (line.startsWith("-ERR DUMP payload version")
                         || line.startsWith("-ERR Bad data format"))) {
-            unsent.add(
-                    new Attempt(
-                            attempt.key,
-                            attempt.format == DataFormat.REDIS
-                                    ? DataFormat.VALKEY
-                                    : DataFormat.COMMON));
+            offerNextFormat(attempt);
         } else if (refused) {
             fail("Target instance replied with error: " + line.substring(1));
         } else if (attempt != null && !unwelcome) {
             arrived.add(attempt.key.name());
+        }
+    }
+
+    private void offerNextFormat(Attempt refused) {
+        if (refused.format == DataFormat.REDIS) {
+            unsent.add(new Attempt(refused.key, DataFormat.VALKEY));
+        } else if (EntryDump.configuredFormat(context) == DataFormat.COMMON) {
+            unsent.add(new Attempt(refused.key, DataFormat.COMMON));
+        } else {
+            fail(
+                    "The target cannot store the field TTLs of key '"
+                            + RespError.quoted(refused.key.name(), KEY_BYTES_SHOWN)
+                            + "'; use Redis 7.4 or Valkey 9 as the target, or set rdb-format common here to drop them");
         }
     }
 

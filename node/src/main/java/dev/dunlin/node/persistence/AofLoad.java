@@ -253,7 +253,12 @@ final class AofLoad {
             throws IOException, LoadException, InterruptedException {
         channel.position(0);
         InputStream input = Channels.newInputStream(channel);
-        var reader = new RdbReader(RdbSource.of(input, bytes), limits);
+        try (var reader = new RdbReader(RdbSource.of(input, bytes), limits)) {
+            return readRdb(reader);
+        }
+    }
+
+    private long readRdb(RdbReader reader) throws IOException, LoadException, InterruptedException {
         var batches = new LoadBatches(reader, BATCH_BYTES_MAX, BATCH_STEPS_MAX);
         KeyspaceLoader[] loader = new KeyspaceLoader[1];
         submit(() -> loader[0] = loaders.get());
@@ -264,10 +269,8 @@ final class AofLoad {
             pass(
                     () -> {
                         String before = problem;
-                        if (before != null) {
-                            return before;
-                        }
-                        String wrong = loader[0].apply(batch);
+                        String wrong = before != null ? before : loader[0].apply(batch);
+                        batch.release();
                         progress.usedMemoryThen(loader[0].usedMemoryThen());
                         return wrong;
                     },
@@ -349,13 +352,11 @@ final class AofLoad {
             if (before != null) {
                 return before;
             }
-            String unknown = commands.run(block, loop.unixMs());
-            return unknown == null
+            String refusal = commands.run(block, loop.unixMs(), file.name());
+            return refusal == null
                     ? null
-                    : "Unknown command '"
-                            + unknown
-                            + "' reading the append only file "
-                            + file.name();
+                    : refusal
+                            + "; run BGREWRITEAOF on the server that wrote it, and copy the directory again";
         } finally {
             block.release();
         }

@@ -85,12 +85,9 @@ public final class DataSetLoad {
     }
 
     private void read(Path file) {
-        try (InputStream input = Files.newInputStream(file)) {
-            var batches =
-                    new LoadBatches(
-                            new RdbReader(RdbSource.of(input, Files.size(file)), limits),
-                            BATCH_BYTES_MAX,
-                            BATCH_STEPS_MAX);
+        try (InputStream input = Files.newInputStream(file);
+                var reader = new RdbReader(RdbSource.of(input, Files.size(file)), limits)) {
+            var batches = new LoadBatches(reader, BATCH_BYTES_MAX, BATCH_STEPS_MAX);
             boolean last = false;
             while (!last && !cancelled) {
                 LoadBatch batch = batches.next();
@@ -122,9 +119,11 @@ public final class DataSetLoad {
 
     private void apply(LoadBatch batch) {
         if (done) {
+            batch.release();
             return;
         }
         String problem = loader.apply(batch);
+        batch.release();
         progress.reached(batch.fileOffset());
         progress.usedMemoryThen(loader.usedMemoryThen());
         progress.keys(loader.keys(), loader.keysExpired());

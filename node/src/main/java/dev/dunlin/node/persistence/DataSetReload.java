@@ -77,16 +77,14 @@ final class DataSetReload {
                         RdbLimits.STRING_BYTES_MAX,
                         keyspace.databases(),
                         settings.get(Directives.RDB_CHECKSUM));
-        try (InputStream in = Files.newInputStream(file)) {
-            var batches =
-                    new LoadBatches(
-                            new RdbReader(RdbSource.of(in, Files.size(file)), limits),
-                            SLICE_BYTES,
-                            BATCH_STEPS);
+        try (InputStream in = Files.newInputStream(file);
+                var reader = new RdbReader(RdbSource.of(in, Files.size(file)), limits)) {
+            var batches = new LoadBatches(reader, SLICE_BYTES, BATCH_STEPS);
             LoadBatch batch;
             do {
                 batch = batches.next();
                 String problem = loader.apply(batch);
+                batch.release();
                 if (problem != null) {
                     return problem;
                 }

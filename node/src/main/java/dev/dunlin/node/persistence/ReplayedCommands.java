@@ -8,12 +8,14 @@ import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.LogWriter;
 import dev.dunlin.node.command.PropagationErrors;
+import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.persistence.aof.CommandBlock;
 import dev.dunlin.node.replication.ReplicationLog;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the commands of an append-only file. They run like the commands of a primary, so that nothing is refused and expired
@@ -22,6 +24,15 @@ import org.jspecify.annotations.Nullable;
 /// Thread: owned by the node's loop.
 final class ReplayedCommands {
     private static final int NAME_BYTES_MAX = 128;
+
+    /// Errors that mean: the command has an option or a payload of a newer server. Skipping it would lose its write.
+    private static final List<String> NOT_UNDERSTOOD =
+            List.of(
+                    "ERR syntax error",
+                    "ERR wrong number of arguments",
+                    "ERR Invalid stream ID",
+                    "ERR Bad data format",
+                    "ERR DUMP payload version");
 
     private final CommandTable commands;
     private final CommandRunner runner;
@@ -61,14 +72,18 @@ final class ReplayedCommands {
 
     /// Runs all commands of a block.
     ///
-    /// @return the name of an unknown command, at which the replay has stopped, or null
-    @Nullable String run(CommandBlock block, long nowMs) {
+    /// @return why the replay has stopped at a command that this node does not understand, or null
+    @Nullable String run(CommandBlock block, long nowMs, String file) {
         log.mute(true);
         try {
             while (block.nextCommand()) {
                 bind(block);
                 if (commands.findLogged(args) == null) {
-                    return RespError.quoted(args.copy(0), NAME_BYTES_MAX);
+                    return "Unknown command '"
+                            + word(0)
+                            + "' reading the append only file "
+                            + file
+                            + firstArgument();
                 }
                 unread.begin(false);
                 long mark = unread.mark();
@@ -78,6 +93,15 @@ final class ReplayedCommands {
                 RespError failure = runner.failure();
                 if (failure != null) {
                     errors.report(failure, client.lastCommand(), nowMs);
+                    if (NOT_UNDERSTOOD.stream().anyMatch(failure.toString()::startsWith)) {
+                        return "Unsupported form of command '"
+                                + word(0)
+                                + "' reading the append only file "
+                                + file
+                                + firstArgument()
+                                + ": "
+                                + failure;
+                    }
                 }
             }
             return null;
@@ -85,6 +109,17 @@ final class ReplayedCommands {
             database = client.database();
             log.mute(false);
         }
+    }
+
+    private String word(int index) {
+        byte[] start = new byte[Math.min(args.bytes(index), NAME_BYTES_MAX)];
+        Memory.copyOut(args.address(index), start, 0, start.length);
+        return RespError.quoted(start, NAME_BYTES_MAX);
+    }
+
+    /// {@return the first argument for a message; for most commands it is the key}
+    private String firstArgument() {
+        return args.count() > 1 ? " (first argument '" + word(1) + "')" : "";
     }
 
     private void bind(CommandBlock block) {

@@ -40,9 +40,9 @@ final class UnloadedDump {
     }
 
     private static boolean hasKeys(Path dump) throws IOException {
-        try (InputStream in = Files.newInputStream(dump)) {
-            var limits = new RdbLimits(RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, false);
-            var reader = new RdbReader(RdbSource.of(in, Files.size(dump)), limits);
+        var limits = new RdbLimits(RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, false);
+        try (InputStream in = Files.newInputStream(dump);
+                var reader = new RdbReader(RdbSource.of(in, Files.size(dump)), limits)) {
             RdbRecord record;
             do {
                 record = reader.next();

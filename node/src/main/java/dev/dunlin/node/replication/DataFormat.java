@@ -6,7 +6,7 @@ import java.util.Locale;
 /// For which servers a data set is written. The formats differ in hashes whose fields expire: Redis and Valkey have a type of
 /// their own for them, which the other cannot read. Dunlin reads all formats.
 public enum DataFormat {
-    /// All servers since Redis 7.0. They get these hashes without the times, so the fields stay.
+    /// All servers since Redis 7.0. It has no field TTLs, so data that has some is written like this only with `rdb-format common`.
     COMMON,
     /// Redis since 7.4.
     REDIS,

@@ -9,6 +9,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +65,7 @@ final class FullSync {
         return !sending
                 && !done
                 && wantsMark == marked
-                && feed.options().format() == format
+                && host.formatFor(feed.options()).equals(Optional.of(format))
                 && !feeds.contains(feed);
     }
 

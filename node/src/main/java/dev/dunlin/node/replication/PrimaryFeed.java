@@ -237,6 +237,12 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /// Answers the request for a full sync with an error, and closes the connection.
+    void refuse(String error) {
+        sendLine("-" + error);
+        socket.closeAfterWrites();
+    }
+
     private void sendLine(String line) {
         socket.send(line + "\r\n");
     }

@@ -5,7 +5,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +21,10 @@ import org.slf4j.LoggerFactory;
 /// Thread: the node's loop.
 final class ReplicaFeeds implements PrimaryFeed.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFeeds.class);
+
+    private static final String WOULD_LOSE_FIELD_TTLS =
+            "ERR full sync refused: the data has field TTLs, which this replica would lose; on the primary, set"
+                    + " repl-assume-field-ttls yes if the replica is Redis 7.4 or later, or rdb-format common to drop them";
 
     private final ReplicationState state;
     private final ReplicationHost host;
@@ -158,6 +164,7 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
 
     /// Starts the next full sync if it is due. Called for each new replica and at each tick.
     void startIfDue(ReplicationConfig config) {
+        refuseUnreadable();
         if (running != null || waiting.isEmpty() || !host.mayOpenSnapshot()) {
             return;
         }
@@ -171,6 +178,29 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         }
     }
 
+    /// Refuses the waiting replicas that could not get all of the data. That may change while they wait.
+    private void refuseUnreadable() {
+        for (PrimaryFeed feed : List.copyOf(waiting)) {
+            if (host.formatFor(feed.options()).isEmpty()) {
+                LOG.warn(
+                        "full sync refused replica={}:{} reason=\"{}\"",
+                        feed.progress().ip(),
+                        feed.progress().port(),
+                        WOULD_LOSE_FIELD_TTLS);
+                waiting.remove(feed);
+                feed.refuse(WOULD_LOSE_FIELD_TTLS);
+            }
+        }
+    }
+
+    /// {@return the format with field TTLs that the connected replicas read, if any names one} Dunlin nodes name that of Redis, but read all.
+    Optional<DataFormat> announcedFormat() {
+        return feeds.stream()
+                .map(feed -> feed.options().format())
+                .filter(format -> format != DataFormat.COMMON)
+                .max(Comparator.comparing(format -> format == DataFormat.VALKEY));
+    }
+
     /// Starts a full sync. Its replication id, its offset, the stream's database and the state of the keyspace are all taken
     /// in this turn of the loop.
     private void start(boolean marked, ReplicationConfig config) {
@@ -182,7 +212,7 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         }
         SnapshotCut cut =
                 new SnapshotCut(state.history().id(), log.offset(), Math.max(0, log.streamDb()));
-        DataFormat format = waiting.getFirst().options().format();
+        DataFormat format = host.formatFor(waiting.getFirst().options()).orElseThrow();
         SnapshotSource source = host.openSnapshot(cut, format);
         if (!marked && source.totalBytes() == SnapshotSink.UNKNOWN_BYTES) {
             source = new SnapshotSpool(source, host, loop);
@@ -192,7 +222,8 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
                 new FullSync(cut, source, marked, format, mark, host, loop, this::onSyncDone);
         running = sync;
         for (PrimaryFeed feed : List.copyOf(waiting)) {
-            if (wantsMark(feed, config) == marked && feed.options().format() == format) {
+            if (wantsMark(feed, config) == marked
+                    && host.formatFor(feed.options()).equals(Optional.of(format))) {
                 waiting.remove(feed);
                 sync.add(feed, log, config.outputLimit());
             }

@@ -27,7 +27,7 @@ public final class ReplicaOptions {
     private boolean psync2;
     private boolean rdbOnly;
     private boolean redisTypes;
-    private boolean valkeyTypes;
+    private int valkeyVersion;
 
     /// Processes `option value` pairs.
     ///
@@ -66,7 +66,7 @@ public final class ReplicaOptions {
                 redisTypes |=
                         value.equalsIgnoreCase(FIELD_TIMES) || value.equalsIgnoreCase(RDB_CHANNEL);
             }
-            case "version" -> valkeyTypes = majorVersion(value) >= VALKEY_WITH_FIELD_TIMES;
+            case "version" -> valkeyVersion = majorVersion(value);
             case "rdb-only" -> {
                 return acceptRdbOnly(value);
             }
@@ -134,12 +134,32 @@ public final class ReplicaOptions {
         return psync2;
     }
 
-    /// {@return the format with most of the data that it can read}
+    /// {@return the format with field TTLs that it says it reads, or else [DataFormat#COMMON]}
     public DataFormat format() {
         if (redisTypes) {
             return DataFormat.REDIS;
         }
-        return valkeyTypes ? DataFormat.VALKEY : DataFormat.COMMON;
+        return valkeyVersion >= VALKEY_WITH_FIELD_TIMES ? DataFormat.VALKEY : DataFormat.COMMON;
+    }
+
+    /// {@return the format for a data set that has field TTLs, or empty when it must be refused}
+    ///
+    /// A tool such as `redis-cli --rdb` gets what a dump file would have. A server that names no format is refused, because Redis 7.0
+    /// deletes its data before it finds that it cannot read ours, and Redis 7.4 looks the same.
+    ///
+    /// @param configured `rdb-format`
+    /// @param assumesRedis `repl-assume-field-ttls`
+    public Optional<DataFormat> formatForFieldTtls(DataFormat configured, boolean assumesRedis) {
+        if (format() != DataFormat.COMMON) {
+            return Optional.of(format());
+        }
+        boolean isServer = psync2 && !rdbOnly;
+        if (!isServer || configured == DataFormat.COMMON) {
+            return Optional.of(configured);
+        }
+        return assumesRedis && valkeyVersion == 0
+                ? Optional.of(DataFormat.REDIS)
+                : Optional.empty();
     }
 
     /// {@return whether it only wants the data set, and no stream}

@@ -167,6 +167,11 @@ public final class Replication implements AutoCloseable {
         return feeds.acks();
     }
 
+    /// See [ReplicaFeeds#announcedFormat].
+    public Optional<DataFormat> formatOfReplicas() {
+        return feeds.announcedFormat();
+    }
+
     /// {@return how many syncs there were, and how many bytes they took}
     public ReplicationStats stats() {
         return state.stats();

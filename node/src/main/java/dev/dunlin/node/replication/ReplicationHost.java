@@ -43,6 +43,11 @@ public interface ReplicationHost {
         return openSnapshot(cut);
     }
 
+    /// {@return the format in which a replica gets all of the data as it is now, or empty when it reads none that has everything}
+    default Optional<DataFormat> formatFor(ReplicaOptions replica) {
+        return Optional.of(replica.format());
+    }
+
     // As a replica.
 
     /// Executes one command of the primary's stream with the rights of the primary: exempt from read-only, ACL, maxmemory and

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.resp;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.dunlin.node.offheap.Memory;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,10 @@ public final class RequestParser {
 
     /// Arrays with room for more arguments than this are dropped when their request is complete.
     private static final int KEPT_ARGUMENTS_MAX = 1024;
+
+    private static final String RESTORE_ASKING = "restore-asking";
+    private static final int PAYLOAD_POSITION = 3;
+    private static final int PAYLOAD_BYTES_MAX = Integer.MAX_VALUE - (1 << 20);
 
     private static final int NOT_FOUND = -1;
 
@@ -128,7 +134,7 @@ public final class RequestParser {
                         ? rewind(requests)
                         : incomplete(requests, start, at, total, done);
             }
-            if (lineValue < 0 || lineValue > bulkBytesMax) {
+            if (lineValue < 0 || (lineValue > bulkBytesMax && !isPayload(requests, done))) {
                 requests.rewind();
                 return fail("invalid bulk length");
             }
@@ -153,6 +159,19 @@ public final class RequestParser {
         }
         requests.complete(at);
         return at;
+    }
+
+    /// {@return whether the next argument is the payload of a RESTORE} It holds a whole value, which many commands may have
+    /// built. So only the limit of a request applies to it, or such a key could not move to another node.
+    private boolean isPayload(Requests requests, int position) {
+        if (position != PAYLOAD_POSITION || lineValue > PAYLOAD_BYTES_MAX) {
+            return false;
+        }
+        int name = requests.firstArgument(requests.count());
+        byte[] text = new byte[Math.min(requests.bytes(name), RESTORE_ASKING.length() + 1)];
+        Memory.copyOut(requests.address(name), text, 0, text.length);
+        String command = new String(text, ISO_8859_1);
+        return command.equalsIgnoreCase("restore") || command.equalsIgnoreCase(RESTORE_ASKING);
     }
 
     private long incomplete(Requests requests, long start, long at, int total, int done) {

@@ -23,6 +23,7 @@ import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.LinkState;
+import dev.dunlin.node.replication.ReplicaOptions;
 import dev.dunlin.node.replication.ReplicatedCommand;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.ReplicationHost;
@@ -156,6 +157,15 @@ final class ReplicatedDataSet implements ReplicationHost {
         return snapshots.open(
                 Snapshots.Use.SYNC,
                 SnapshotForm.forReplica(cut, format, keyspace.libraries().sources()));
+    }
+
+    @Override
+    public Optional<DataFormat> formatFor(ReplicaOptions replica) {
+        return keyspace.hasFieldTtls()
+                ? replica.formatForFieldTtls(
+                        DataFormat.of(settings.get(Directives.RDB_FORMAT)),
+                        settings.get(Directives.REPL_ASSUME_FIELD_TTLS))
+                : Optional.of(replica.format());
     }
 
     /// Deletes all keys as FLUSHALL does, so that files and replicas lose them too.

@@ -298,7 +298,9 @@ public final class CheckAof {
         out.println("[offset 0] Checking RDB file " + name);
         var reader =
                 new RdbReader(
-                        RdbSource.of(Channels.newInputStream(channel)),
+                        RdbSource.of(
+                                Channels.newInputStream(channel),
+                                channel.size() - channel.position()),
                         new RdbLimits(RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, true));
         long keys = 0;
         try {
@@ -309,6 +311,9 @@ public final class CheckAof {
             }
         } catch (RdbFormatException e) {
             out.println("[offset " + e.offset() + "] " + e.reason());
+            if (e.nextStep() != null) {
+                throw new GivenUp("RDB preamble of AOF file cannot be loaded: " + e.nextStep());
+            }
             throw new GivenUp("RDB preamble of AOF file is not sane, aborting.");
         }
         out.println("[offset " + reader.offset() + "] \\o/ RDB looks OK! \\o/");

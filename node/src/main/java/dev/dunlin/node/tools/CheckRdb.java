@@ -9,6 +9,8 @@ import dev.dunlin.node.persistence.rdb.RdbReader;
 import dev.dunlin.node.persistence.rdb.RdbRecord;
 import dev.dunlin.node.persistence.rdb.RdbSource;
 import dev.dunlin.node.persistence.rdb.RdbType;
+import dev.dunlin.node.persistence.rdb.RdbValue;
+import dev.dunlin.node.persistence.rdb.Unsupported;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -52,6 +54,7 @@ public final class CheckRdb {
     private long expires;
     private long expired;
     private long functions;
+    private long moduleKeys;
 
     private CheckRdb(PrintStream out, long nowMs) {
         this.out = out;
@@ -96,6 +99,9 @@ public final class CheckRdb {
         } catch (RdbFormatException e) {
             out.println("--- RDB ERROR DETECTED ---");
             say(e.offset(), e.reason());
+            if (e.nextStep() != null) {
+                out.println("[additional info] Next step: " + e.nextStep());
+            }
             byte[] key = reader.currentKey();
             if (key != null) {
                 out.println("[additional info] Reading key '" + printable(key) + "'");
@@ -113,6 +119,15 @@ public final class CheckRdb {
                 reader.hasChecksum()
                         ? "Checksum OK"
                         : "RDB file was saved with checksum disabled: no check performed.");
+        if (moduleKeys > 0) {
+            say(
+                    reader.offset(),
+                    "The file is intact, but no node can load it: "
+                            + moduleKeys
+                            + " keys belong to modules");
+            statistics();
+            return 1;
+        }
         say(reader.offset(), "\\o/ RDB looks OK! \\o/");
         statistics();
         return 0;
@@ -130,7 +145,12 @@ public final class CheckRdb {
                     say(
                             reader.offset(),
                             "MODULE AUX for: " + module + ", which no node here can hold");
-            case RdbRecord.Entry entry -> note(entry);
+            case RdbRecord.Entry entry -> {
+                note(entry);
+                if (entry.value() instanceof RdbValue.Opaque(String module) && moduleKeys++ == 0) {
+                    say(reader.offset(), Unsupported.module(module).message(entry.key()));
+                }
+            }
             case RdbRecord.ResizeDb _ -> {}
             case RdbRecord.End(long skipped) -> {
                 if (skipped > 0) {

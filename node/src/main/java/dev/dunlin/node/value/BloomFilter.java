@@ -3,7 +3,9 @@ package dev.dunlin.node.value;
 
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.SketchType;
+import dev.dunlin.node.offheap.MappedBuffer;
 import dev.dunlin.node.offheap.Memory;
+import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -308,8 +310,8 @@ public final class BloomFilter extends SketchValue {
         return out.array();
     }
 
-    /// {@return a whole value whose bits are all zero, made from a [#dumpedHeader], or null if that is not valid}
-    public static byte @Nullable [] fromDumpedHeader(byte[] header) {
+    /// {@return a whole value whose bits are all zero, made from a [#dumpedHeader], or null if that is not valid} The caller must release it.
+    public static @Nullable ByteBuf fromDumpedHeader(byte[] header) {
         ByteBuffer in = ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN);
         if (header.length < DUMPED_HEADER_BYTES) {
             return null;
@@ -327,7 +329,8 @@ public final class BloomFilter extends SketchValue {
             }
             bytes += data;
         }
-        ByteBuffer out = ByteBuffer.allocate((int) bytes).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuf value = MappedBuffer.allocate((int) bytes).writerIndex((int) bytes);
+        ByteBuffer out = Blob.of(value).view();
         out.put((byte) SketchType.BLOOM_FILTER.code()).putLong(items).putLong(filters);
         out.putLong(in.getInt()).putLong(in.getInt());
         for (int i = 0; i < filters; i++) {
@@ -343,7 +346,7 @@ public final class BloomFilter extends SketchValue {
             out.putLong(filter + BITS_LOG2, in.get());
             out.position(filter + FILTER_BYTES + (int) data);
         }
-        return isValid(out.array()) ? out.array() : null;
+        return validOrReleased(value, isValid(Blob.of(value).view()));
     }
 
     /// Called for each run of bits in a dump.
@@ -377,13 +380,12 @@ public final class BloomFilter extends SketchValue {
     }
 
     /// {@return whether the fields of a value from elsewhere fit together, so that no bit is outside of it}
-    public static boolean isValid(byte[] value) {
-        ByteBuffer in = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
+    public static boolean isValid(ByteBuffer in) {
         long filters = in.getLong(FIRST + 8 * FILTERS);
         long options = in.getLong(FIRST + 8 * OPTIONS);
         if (filters < 1
                 || filters > FILTERS_MAX
-                || value.length > BYTES_MAX
+                || in.limit() > BYTES_MAX
                 || (options & LONG_HASHES) == 0
                 || (options & ~OPTIONS_ALL) != 0) {
             return false;

@@ -5,7 +5,6 @@ import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.SketchType;
 import dev.dunlin.node.offheap.Memory;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 
 /// A count-min sketch: counts items, sometimes too high, never too low.
 ///
@@ -130,10 +129,9 @@ public final class CountMinSketch extends SketchValue {
     }
 
     /// {@return whether the fields of a value from elsewhere fit together}
-    public static boolean isValid(byte[] value) {
-        ByteBuffer in = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
+    public static boolean isValid(ByteBuffer in) {
         long width = in.getLong(FIRST + 8 * WIDTH);
         long depth = in.getLong(FIRST + 8 * DEPTH);
-        return width > 0 && depth > 0 && bytesFor(width, depth) == value.length;
+        return width > 0 && depth > 0 && bytesFor(width, depth) == in.limit();
     }
 }

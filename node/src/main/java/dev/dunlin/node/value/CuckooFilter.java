@@ -3,7 +3,9 @@ package dev.dunlin.node.value;
 
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.SketchType;
+import dev.dunlin.node.offheap.MappedBuffer;
 import dev.dunlin.node.offheap.Memory;
+import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
@@ -362,8 +364,8 @@ public final class CuckooFilter extends SketchValue {
                 .array();
     }
 
-    /// {@return a whole value whose buckets are empty, made from a [#dumpedHeader], or null if that is not valid}
-    public static byte @Nullable [] fromDumpedHeader(byte[] header) {
+    /// {@return a whole value whose buckets are empty, made from a [#dumpedHeader], or null if that is not valid} The caller must release it.
+    public static @Nullable ByteBuf fromDumpedHeader(byte[] header) {
         ByteBuffer in = ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN);
         long items = in.getLong();
         long buckets = in.getLong();
@@ -382,7 +384,8 @@ public final class CuckooFilter extends SketchValue {
         if (bytes > BYTES_MAX) {
             return null;
         }
-        ByteBuffer out = ByteBuffer.allocate((int) bytes).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuf value = MappedBuffer.allocate((int) bytes).writerIndex((int) bytes);
+        ByteBuffer out = Blob.of(value).view();
         out.put((byte) SketchType.CUCKOO_FILTER.code()).putLong(filters).putLong(buckets);
         out.putLong(items).putLong(deleted).putLong(bucketSize);
         out.putLong(iterations).putLong(expansion);
@@ -391,7 +394,7 @@ public final class CuckooFilter extends SketchValue {
             out.putLong(own).putLong(own * bucketSize);
             out.position(out.position() + (int) own * bucketSize);
         }
-        return isValid(out.array()) ? out.array() : null;
+        return validOrReleased(value, isValid(Blob.of(value).view()));
     }
 
     /// Passes on buckets from `offset` on, counted in bytes through all filters. A filter of up to `bytesMax` bytes comes as a
@@ -437,13 +440,12 @@ public final class CuckooFilter extends SketchValue {
     }
 
     /// {@return whether the fields of a value from elsewhere fit together, so that no bucket is outside of it}
-    public static boolean isValid(byte[] value) {
-        ByteBuffer in = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
+    public static boolean isValid(ByteBuffer in) {
         long filters = in.getLong(FIRST + 8 * FILTERS);
         long bucketSize = in.getLong(FIRST + 8 * BUCKET_SIZE);
         long iterations = in.getLong(FIRST + 8 * ITERATIONS);
         long expansion = in.getLong(FIRST + 8 * EXPANSION);
-        if (value.length > BYTES_MAX
+        if (in.limit() > BYTES_MAX
                 || filters < 1
                 || filters > U16_MAX
                 || bucketSize < 1

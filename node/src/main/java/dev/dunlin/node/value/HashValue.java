@@ -8,7 +8,6 @@ import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.Memory;
-import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.resp.Decimal;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -351,9 +350,9 @@ public final class HashValue extends OpenValue<HashValue> {
     /// Sets a field and removes its expiry.
     ///
     /// @return whether it is new
-    public boolean put(byte[] field, byte[] value) {
-        fieldElement.ofBytes(field);
-        valueElement.ofBytes(value);
+    public boolean put(Blob field, Blob value) {
+        fieldElement.of(field);
+        valueElement.of(value);
         return put(false);
     }
 
@@ -384,13 +383,21 @@ public final class HashValue extends OpenValue<HashValue> {
         fileDue();
     }
 
-    /// Same as [#expire(long, int, long)], but for a field in an array. Does nothing when the field is not there.
-    public void expire(byte[] field, long atMs) {
-        try (var copy = new NativeCopy(allocator, field)) {
-            if (find(copy.address(), field.length)) {
-                expire(copy.address(), field.length, atMs);
-            }
+    /// Same as [#expire(long, int, long)], but the field need not be there.
+    ///
+    /// @return whether it is there
+    public boolean expireIfPresent(long field, int bytes, long atMs) {
+        boolean present = find(field, bytes);
+        if (present) {
+            expire(field, bytes, atMs);
         }
+        return present;
+    }
+
+    /// Same as [#expireIfPresent(long, int, long)], for a field from a file or a payload.
+    public boolean expireIfPresent(Blob field, long atMs) {
+        return field.withAddress(
+                allocator, address -> expireIfPresent(address, field.bytes(), atMs));
     }
 
     /// Removes a field. The caller must delete the hash when it has no fields left.

@@ -235,18 +235,18 @@ public final class ListValue extends OpenValue<ListValue> {
     }
 
     /// Adds elements at the end.
-    public void pushAll(Iterable<byte[]> texts) {
+    public void pushAll(Iterable<Blob> texts) {
         long bytes = 0;
         long entries = 0;
         long elements = 0;
-        for (byte[] text : texts) {
-            bytes += text.length;
-            entries += pushed.ofBytes(text).entryBytes();
+        for (Blob text : texts) {
+            bytes += text.bytes();
+            entries += pushed.of(text).entryBytes();
             elements++;
         }
         makeRoom(bytes, entries, elements);
-        for (byte[] text : texts) {
-            push(false, pushed.ofBytes(text));
+        for (Blob text : texts) {
+            push(false, pushed.of(text));
         }
     }
 

@@ -66,6 +66,13 @@ public final class ListpackElement {
         return ofBytes(source, 0, source.length);
     }
 
+    /// Refers to bytes that were read from a file or a payload.
+    ListpackElement of(Blob source) {
+        return source.isNative()
+                ? ofMemory(source.address(), source.bytes())
+                : ofBytes(source.array());
+    }
+
     /// Stands for the decimal text of an integer.
     public ListpackElement ofInteger(long number) {
         textBytes = IntegerText.write(number, digits, 0);

@@ -8,7 +8,6 @@ import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.Memory;
-import dev.dunlin.node.offheap.NativeCopy;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
@@ -307,10 +306,8 @@ public final class SetValue extends OpenValue<SetValue> {
     /// Adds a member that comes from a file or another node.
     ///
     /// @return whether it is new
-    public boolean add(byte[] member) {
-        try (var copy = new NativeCopy(allocator, member)) {
-            return add(given.ofText(copy.address(), member.length));
-        }
+    public boolean add(Blob member) {
+        return member.withAddress(allocator, address -> add(given.ofText(address, member.bytes())));
     }
 
     private boolean addToIntset(SetMember member) {

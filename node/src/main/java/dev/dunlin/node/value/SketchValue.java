@@ -8,6 +8,8 @@ import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.Memory;
+import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.Nullable;
 
 /// What the flyweights of all [SketchType]s have in common: the value that is open, and access to its fields.
 ///
@@ -66,8 +68,16 @@ public abstract class SketchValue {
     }
 
     /// Replaces the whole value, which has just been created, by one of the same length.
-    public final void replace(byte[] newValue) {
-        Memory.copyIn(newValue, 0, value(), newValue.length);
+    public final void replace(Blob newValue) {
+        newValue.copyTo(value());
+    }
+
+    static @Nullable ByteBuf validOrReleased(ByteBuf value, boolean valid) {
+        if (valid) {
+            return value;
+        }
+        value.release();
+        return null;
     }
 
     /// Must be called before a change.

@@ -8,7 +8,6 @@ import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.Memory;
-import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.offheap.OrderedTree;
 import dev.dunlin.node.offheap.OrderedTree.Tie;
 import dev.dunlin.node.offheap.ScoreTree;
@@ -67,7 +66,7 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
         /// {@return how many elements there are altogether}
         long count();
 
-        byte[] member();
+        Blob member();
 
         /// {@return the score, which is never NaN}
         double score();
@@ -137,12 +136,12 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
         boolean done = false;
         try {
             // Collect the elements first, because a long member may still make the set large.
-            List<byte[]> members = new ArrayList<>();
+            List<Blob> members = new ArrayList<>();
             List<Double> scores = new ArrayList<>();
             while (isPacked() && elements.next()) {
                 members.add(elements.member());
                 scores.add(elements.score());
-                expect(0, elements.member().length);
+                expect(0, elements.member().bytes());
             }
             for (int i = 0; i < members.size(); i++) {
                 if (!put(members.get(i), scores.get(i))) {
@@ -402,10 +401,8 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     /// Adds an element, or changes the score of an existing one.
     ///
     /// @return whether it is new
-    public boolean put(byte[] member, double newScore) {
-        try (var copy = new NativeCopy(allocator, member)) {
-            return put(copy.address(), member.length, newScore);
-        }
+    public boolean put(Blob member, double newScore) {
+        return member.withAddress(allocator, address -> put(address, member.bytes(), newScore));
     }
 
     /// Removes an element. The caller must delete the set when it has no elements left.

@@ -17,10 +17,32 @@ public final class StreamBuilder {
     }
 
     /// Adds the next part to a stream that is open for changes.
-    public void add(StreamValue stream, StreamPart part) {
+    ///
+    /// @return false when it is a group or consumer that the stream already has; nothing was added then
+    public boolean add(StreamValue stream, StreamPart part) {
+        boolean fresh = !isDuplicate(stream.groups(), part);
+        if (fresh) {
+            addNew(stream, part);
+        }
+        return fresh;
+    }
+
+    private boolean isDuplicate(StreamGroups groups, StreamPart part) {
+        if (part instanceof StreamPart.Consumer consumer) {
+            int group = find(groups, consumer.group());
+            return withName(
+                            consumer.name(),
+                            (address, bytes) -> groups.findConsumer(group, address, bytes))
+                    != StreamGroups.MISSING;
+        }
+        return part instanceof StreamPart.Group group
+                && find(groups, group.name()) != StreamGroups.MISSING;
+    }
+
+    private void addNew(StreamValue stream, StreamPart part) {
         StreamGroups groups = stream.groups();
         switch (part) {
-            case StreamPart.Node(long ms, long seq, byte[] listpack) ->
+            case StreamPart.Node(long ms, long seq, Blob listpack) ->
                     stream.appendNode(ms, seq, listpack);
             case StreamPart.Facts facts -> setFacts(stream, facts);
             case StreamPart.Group(

@@ -6,7 +6,6 @@ import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.StreamLayout;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Memory;
-import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.offheap.NodeChain;
 
 /// Changes the nodes of streams and keeps their indexes up to date. The caller ([StreamValue]) updates what a stream stores about
@@ -164,12 +163,17 @@ final class StreamNodes {
     }
 
     /// Adds a node that already contains entries.
-    void append(long stream, long ms, long seq, byte[] listpack) {
-        try (var copy = new NativeCopy(allocator, listpack)) {
-            int node = chains.allocate(NO_FLAGS, listpacks.nodeBytesMax(copy.address()));
-            chains.bytes(node, listpacks.read(ms, seq, copy.address(), chains.content(node)));
-            link(stream, node);
-        }
+    void append(long stream, long ms, long seq, Blob listpack) {
+        int filled =
+                listpack.withAddress(
+                        allocator,
+                        address -> {
+                            int node = chains.allocate(NO_FLAGS, listpacks.nodeBytesMax(address));
+                            chains.bytes(
+                                    node, listpacks.read(ms, seq, address, chains.content(node)));
+                            return node;
+                        });
+        link(stream, filled);
         shrink(stream, NodeChain.last(stream));
     }
 

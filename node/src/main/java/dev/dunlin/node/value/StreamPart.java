@@ -4,22 +4,22 @@ package dev.dunlin.node.value;
 /// A part of a stream that is read from a file or comes from another node. The parts come in this order: nodes, then facts, then
 /// for each group its pending deliveries, its consumers, and which delivery belongs to which consumer.
 ///
-/// Each part can be processed on its own, and none is large. The arrays belong to the receiver of the part.
+/// Each part can be processed on its own, and only a node can be large ([Blob]). The arrays belong to the receiver of the part.
 @SuppressWarnings("ArrayRecordComponent") // See the interface.
 public sealed interface StreamPart {
     /// How many pending deliveries or ids one part has at most.
     int IDS_MAX = 256;
 
-    /// {@return about how many bytes it takes on the Java heap}
+    /// {@return about how many bytes it takes in memory}
     long bytes();
 
     /// The entries of one node, which have been checked.
     ///
     /// @param ms of the node's id, which is higher than the ids of the nodes before
-    record Node(long ms, long seq, byte[] listpack) implements StreamPart {
+    record Node(long ms, long seq, Blob listpack) implements StreamPart {
         @Override
         public long bytes() {
-            return listpack.length;
+            return listpack.bytes();
         }
     }
 

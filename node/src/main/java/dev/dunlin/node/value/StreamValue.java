@@ -369,7 +369,7 @@ public final class StreamValue extends OpenValue<StreamValue> {
 
     /// Adds a node at the end that already contains entries, as it comes from a file. What the stream stores about itself is not
     /// changed.
-    public void appendNode(long ms, long seq, byte[] listpack) {
+    public void appendNode(long ms, long seq, Blob listpack) {
         beforeChange();
         nodes.append(address(), ms, seq, listpack);
     }

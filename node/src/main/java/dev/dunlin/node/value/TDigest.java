@@ -5,7 +5,6 @@ import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.SketchType;
 import dev.dunlin.node.offheap.Memory;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Comparator;
 
@@ -263,8 +262,7 @@ public final class TDigest extends SketchValue {
     }
 
     /// Adds the node of a single number, which RedisBloom leaves out of its files; it is the lowest and the highest.
-    public static void addSingle(byte[] value) {
-        ByteBuffer in = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
+    public static void addSingle(ByteBuffer in) {
         if (in.getLong(FIRST + 8 * MERGED) == 0
                 && in.getLong(FIRST + 8 * NEW) == 1
                 && in.getDouble(FIRST + 8 * NEW_WEIGHT) == 1
@@ -277,13 +275,12 @@ public final class TDigest extends SketchValue {
     }
 
     /// {@return whether the fields of a value from elsewhere fit together}
-    public static boolean isValid(byte[] value) {
-        ByteBuffer in = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
+    public static boolean isValid(ByteBuffer in) {
         double compression = in.getDouble(FIRST + 8 * COMPRESSION);
         long room = in.getLong(FIRST + 8 * ROOM);
         long merged = in.getLong(FIRST + 8 * MERGED);
         double weight = in.getDouble(FIRST + 8 * MERGED_WEIGHT);
-        if (value.length > BYTES_MAX
+        if (in.limit() > BYTES_MAX
                 || !(compression >= 1 && compression <= BYTES_MAX)
                 || room != room((long) compression)
                 || in.getLong(FIRST + 8 * NEW) != 0

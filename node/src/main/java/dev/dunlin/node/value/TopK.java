@@ -313,13 +313,12 @@ public final class TopK extends SketchValue {
     }
 
     /// {@return whether the fields of a value from elsewhere fit together}
-    public static boolean isValid(byte[] value) {
-        ByteBuffer in = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
+    public static boolean isValid(ByteBuffer in) {
         long k = in.getLong(FIRST + 8 * K);
         long width = in.getLong(FIRST + 8 * WIDTH);
         long depth = in.getLong(FIRST + 8 * DEPTH);
         double decay = in.getDouble(FIRST + 8 * DECAY);
-        if (value.length > BYTES_MAX
+        if (in.limit() > BYTES_MAX
                 || k < 1
                 || width < 1
                 || depth < 1

@@ -7,7 +7,6 @@ import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.Memory;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.List;
 
 /// Puts a vector set together from the elements in a file, links included.
@@ -15,7 +14,7 @@ import java.util.List;
 /// An element names its neighbours by id. It is linked with those that have already come, and the others are linked with it when
 /// they come. So links go both ways whatever the file says.
 ///
-/// Each element is three arrays: its name, its attribute, and this:
+/// Each element is three blobs: its name, its attribute, and this:
 ///
 /// ```
 /// the set:      i32 dimension | i32 dimension of the input or 0 | u16 links | u8 quantization | i64 elements |
@@ -24,7 +23,7 @@ import java.util.List;
 ///
 /// Thread: owned by the node's loop; one set at a time.
 public final class VectorSetBuilder {
-    /// Bytes of the third array that describe the set.
+    /// Bytes of the third blob that describe the set.
     public static final int SET_BYTES = 19;
 
     private final Allocator allocator;
@@ -40,9 +39,9 @@ public final class VectorSetBuilder {
     ///
     /// @param first whether they are the first ones of the set
     /// @return whether all names were new
-    public boolean add(VectorSetValue set, List<byte[]> elements, boolean first) {
+    public boolean add(VectorSetValue set, List<Blob> elements, boolean first) {
         if (first) {
-            ByteBuffer shape = ByteBuffer.wrap(elements.get(2)).order(ByteOrder.LITTLE_ENDIAN);
+            ByteBuffer shape = elements.get(2).view();
             set.shape(shape.getInt(), shape.getInt(), shape.getShort(), shape.get());
             ids.clear();
             // The ids refer to places, so the elements must stay where they are until all have
@@ -52,7 +51,7 @@ public final class VectorSetBuilder {
         graph.open(set.database, set.value());
         boolean fresh = true;
         for (int i = 0; fresh && i < elements.size(); i += 3) {
-            ByteBuffer body = ByteBuffer.wrap(elements.get(i + 2)).order(ByteOrder.LITTLE_ENDIAN);
+            ByteBuffer body = elements.get(i + 2).view();
             long expected = body.getLong(SET_BYTES - Long.BYTES);
             fresh = add(set, elements.get(i), elements.get(i + 1), body.position(SET_BYTES));
             if (set.size() == expected) {
@@ -63,7 +62,7 @@ public final class VectorSetBuilder {
         return fresh;
     }
 
-    private boolean add(VectorSetValue set, byte[] name, byte[] attribute, ByteBuffer body) {
+    private boolean add(VectorSetValue set, Blob name, Blob attribute, ByteBuffer body) {
         long id = body.getLong();
         float length = body.getFloat();
         float range = body.getFloat();
@@ -77,10 +76,10 @@ public final class VectorSetBuilder {
             rooms[i] = Math.max(rooms[i], count);
             body.position(body.position() + count * Long.BYTES);
         }
-        int element = set.allocate(name.length, id, rooms, attribute.length);
+        int element = set.allocate(name.bytes(), id, rooms, attribute.bytes());
         long nameAddress = Entry.key(allocator.address(element));
-        Memory.copyIn(name, 0, nameAddress, name.length);
-        if (set.find(nameAddress, name.length) != Allocator.NULL) {
+        name.copyTo(nameAddress);
+        if (set.find(nameAddress, name.bytes()) != Allocator.NULL) {
             allocator.free(element);
             return false;
         }
@@ -89,7 +88,7 @@ public final class VectorSetBuilder {
             id = Math.max(set.lastId(), id) + 1;
             Memory.putLong(Entry.value(allocator.address(element)) + VectorLayout.ID, id);
         }
-        Memory.copyIn(attribute, 0, set.attributeAddress(element), attribute.length);
+        attribute.copyTo(set.attributeAddress(element));
         byte[] stored = new byte[set.vectorBytes()];
         body.get(vector, stored);
         Memory.copyIn(stored, 0, set.vectorAddress(element), stored.length);

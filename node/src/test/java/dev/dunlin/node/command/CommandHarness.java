@@ -15,6 +15,7 @@ import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.DebugAllocator;
 import dev.dunlin.node.offheap.SlabAllocator;
 import dev.dunlin.node.pubsub.PubSub;
+import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -34,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -121,6 +123,11 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     @Override
     public long clockMs() {
         return nowMs;
+    }
+
+    @Override
+    public Optional<DataFormat> formatOfReplicas() {
+        return Optional.empty();
     }
 
     @Override

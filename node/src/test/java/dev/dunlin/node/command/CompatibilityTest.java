@@ -42,7 +42,7 @@ class CompatibilityTest {
                             "only to nodes of this kind; what has arrived counts in `DBSIZE` and `SCAN` of the target before the move is over"),
                     Map.entry(
                             "dump",
-                            "the times of a hash's fields are behind the value, where only nodes of this kind look; to others it is a hash without them"),
+                            "a hash with field TTLs is written as `rdb-format` says, by default for Redis 7.4 and later"),
                     Map.entry(
                             "hexpire",
                             "an expired field is gone for every command, `HDEL` as well; `HLEN`, `EXISTS` and `TYPE` take account of it until it is removed"),
@@ -51,7 +51,7 @@ class CompatibilityTest {
                             "replicas get `HSET` and `HPEXPIREAT`, so that one that does not know such times keeps the fields until it is sent `HDEL`; it refuses a transaction that sets such times"),
                     Map.entry(
                             "psync",
-                            "hash fields keep their times in a full sync to a node of this kind; to Redis, which before 7.4 could not read them, the hash goes without"),
+                            "a replica that would lose field TTLs is refused a full sync; see [field TTLs](from-redis.md#field-ttls)"),
                     Map.entry(
                             "unlink",
                             "the same as `DEL`, which frees large values in slices as well"),

@@ -8,12 +8,14 @@ import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
+import dev.dunlin.node.server.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,7 +58,7 @@ class HashExpiryReplicationTest {
     }
 
     @Test
-    void givenRedisAsReplica_whenSynced_thenItHasTheFieldsUntilThePrimaryExpiresThem()
+    void givenRedis70AsReplica_whenItAsksForAFullSync_thenItIsRefusedUnlessFieldTtlsMayBeDropped()
             throws Exception {
         assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
         Node node = start("a");
@@ -64,6 +66,12 @@ class HashExpiryReplicationTest {
                 var primary = new RespConnection(node.port());
                 var replica = new RespConnection(redis.port())) {
             fill(primary);
+            try (var likeRedis = new RespConnection(node.port())) {
+                likeRedis.call("REPLCONF", "capa", "eof", "capa", "psync2");
+                assertThat(likeRedis.call("PSYNC", "?", "-1").toString())
+                        .startsWith("-ERR full sync refused: the data has field TTLs");
+            }
+            primary.call("CONFIG", "SET", "rdb-format", "common");
             replica.call("REPLICAOF", "127.0.0.1", "" + node.port());
             await(() -> replica.call("INFO", "replication").string().contains("status:up"));
             assertThat(pairs(replica, "small")).isEqualTo(pairs(primary, "small"));
@@ -80,13 +88,23 @@ class HashExpiryReplicationTest {
     }
 
     @Test
-    void givenADump_whenRedisRestoresIt_thenItHasTheFieldsWithoutTimes() throws Exception {
+    void givenADump_whenRedis70RestoresIt_thenItRefusesUnlessFieldTtlsMayBeDropped()
+            throws Exception {
         assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
         Node node = start("a");
         try (var redis = ReferenceServer.start(folder);
                 var ours = new RespConnection(node.port());
                 var theirs = new RespConnection(redis.port())) {
             fill(ours);
+            assertThat(
+                            theirs.call(
+                                            "RESTORE",
+                                            "small",
+                                            "0",
+                                            ours.call("DUMP", "small").string())
+                                    .toString())
+                    .startsWith("-ERR DUMP payload version");
+            ours.call("CONFIG", "SET", "rdb-format", "common");
             for (String key : List.of("small", "large")) {
                 String dump = ours.call("DUMP", key).string();
                 assertThat(theirs.call("RESTORE", key, "0", dump)).hasToString("+OK");
@@ -106,6 +124,34 @@ class HashExpiryReplicationTest {
             }
         } finally {
             node.close();
+        }
+    }
+
+    @Test
+    void givenFieldTtls_whenRedisCliCopiesTheDataSet_thenANodeThatLoadsItHasThem()
+            throws Exception {
+        Path copy = Files.createDirectory(folder.resolve("copy"));
+        try (Node node = start("a");
+                var original = new RespConnection(node.port())) {
+            fill(original);
+
+            Process cli =
+                    new ProcessBuilder(
+                                    "redis-cli",
+                                    "-p",
+                                    "" + node.port(),
+                                    "--rdb",
+                                    copy.resolve("dump.rdb").toString())
+                            .redirectErrorStream(true)
+                            .redirectOutput(folder.resolve("cli.log").toFile())
+                            .start();
+
+            assertThat(cli.waitFor()).isZero();
+            try (Node loaded = TestNodes.start(copy);
+                    var copied = new RespConnection(loaded.port())) {
+                loaded.ready().get(30, TimeUnit.SECONDS);
+                assertThat(times(copied)).isEqualTo(times(original));
+            }
         }
     }
 

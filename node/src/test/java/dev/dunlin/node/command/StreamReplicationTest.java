@@ -9,6 +9,7 @@ import dev.dunlin.node.persistence.rdb.RdbFormatException;
 import dev.dunlin.node.persistence.rdb.RdbLimits;
 import dev.dunlin.node.persistence.rdb.RdbValue;
 import dev.dunlin.node.testkit.Seeds;
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.StreamPart;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -170,8 +171,8 @@ class StreamReplicationTest {
         List<String> nodes = new ArrayList<>();
         var parts = (RdbValue.StreamParts) value;
         for (StreamPart part = parts.next(); part != null; part = parts.next()) {
-            if (part instanceof StreamPart.Node(long ms, long seq, byte[] listpack)) {
-                nodes.add(ms + "-" + seq + " " + HexFormat.of().formatHex(listpack));
+            if (part instanceof StreamPart.Node(long ms, long seq, Blob listpack)) {
+                nodes.add(ms + "-" + seq + " " + HexFormat.of().formatHex(listpack.array()));
             }
         }
         return nodes;

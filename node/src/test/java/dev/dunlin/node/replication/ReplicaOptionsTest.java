@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,25 @@ class ReplicaOptionsTest {
             String words, DataFormat format) {
         assertThat(options.accept(List.of(words.split(" ")))).isEmpty();
         assertThat(options.format()).isEqualTo(format);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "capa eof rdb-only 1, REDIS, false, REDIS",
+        "capa eof rdb-only 1, VALKEY, false, VALKEY",
+        "listening-port 10007, REDIS, false, REDIS",
+        "capa eof capa psync2, REDIS, false,",
+        "capa eof capa psync2, REDIS, true, REDIS",
+        "capa eof capa psync2, COMMON, false, COMMON",
+        "capa eof capa psync2 version 8.1.8, REDIS, true,",
+        "capa eof capa psync2 version 9.1.2, REDIS, false, VALKEY",
+        "capa psync2 capa dunlin-field-times, COMMON, false, REDIS",
+    })
+    void givenFieldTtls_whenAReaderAsksForThem_thenItLosesThemOnlyOnRequest(
+            String words, DataFormat configured, boolean assumed, @Nullable DataFormat format) {
+        options.accept(List.of(words.split(" ")));
+
+        assertThat(options.formatForFieldTtls(configured, assumed).orElse(null)).isEqualTo(format);
     }
 
     @Test

@@ -95,7 +95,7 @@ class LongValuesTest {
     }
 
     @Test
-    void givenAllTypes_whenTheyMigrateToRedisAndBack_thenOnlyTheTimesOfFieldsAreLost()
+    void givenAllTypes_whenTheyMigrateToRedisAndBack_thenFieldTtlsAreLostOnlyOnRequest()
             throws Exception {
         try (var node = TestNodes.start(dir, DEBUG);
                 var redis =
@@ -105,6 +105,10 @@ class LongValuesTest {
             TestNodes.ask(node, "EVAL", FILL, "0");
             String digests = digests(node);
 
+            assertThat(TestNodes.ask(node, migrate(redis.port())))
+                    .startsWith("-ERR The target cannot store the field TTLs of key '{b}timed'");
+            assertThat(ask(node, "KEYS *")).isEqualTo("[${b}timed]");
+            ask(node, "CONFIG SET rdb-format common");
             assertThat(TestNodes.ask(node, migrate(redis.port()))).isEqualTo("+OK");
             try (var there = new RawConnection(redis.port())) {
                 assertThat(there.call(migrate(node.port()))).isEqualTo("+OK");
@@ -158,7 +162,7 @@ class LongValuesTest {
     }
 
     @Test
-    void givenASmallHeap_whenCompressedStringsAreLonger_thenTheyAreStoredOrRefused()
+    void givenASmallHeap_whenCompressedStringsAreLonger_thenTheyAreStoredUpToTheBulkLimit()
             throws Exception {
         try (var node = withSmallHeap("256m")) {
             TestNodes.await("it answers", 60, node::answers);
@@ -178,7 +182,7 @@ class LongValuesTest {
                                         payload(out ->
                                                 compressed(
                                                         out.writeByte(1).writeByte(1), 100_000))))
-                        .endsWith("raise DUNLIN_HEAP");
+                        .isEqualTo("+OK");
                 assertThat(
                                 c.call(
                                         "RESTORE",

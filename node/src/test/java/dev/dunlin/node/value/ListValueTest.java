@@ -72,7 +72,7 @@ class ListValueTest {
         }
 
         void pushAll(List<String> words) {
-            list().pushAll(words.stream().map(word -> word.getBytes(ISO_8859_1)).toList());
+            list().pushAll(words.stream().map(word -> Blob.of(word.getBytes(ISO_8859_1))).toList());
             model.addAll(words);
         }
 

@@ -11,8 +11,11 @@ import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.UnfinishedWork;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.keyspace.Database;
+import dev.dunlin.node.keyspace.TimedHash;
+import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.persistence.rdb.FieldTimesTrailer;
 import dev.dunlin.node.persistence.rdb.PayloadReader;
+import dev.dunlin.node.persistence.rdb.RdbFormatException;
 import dev.dunlin.node.persistence.rdb.RdbLimits;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.DataFormat;
@@ -33,13 +36,6 @@ import org.jspecify.annotations.Nullable;
 /// Thread: the node's loop.
 final class Restoration implements UnfinishedWork {
     private static final int PAYLOAD = 3;
-
-    /// An element passes through the Java heap, beside its compressed form and the two before it. A full heap would end the node.
-    private static final long ELEMENT_BYTES_MAX = Runtime.getRuntime().maxMemory() / 5;
-
-    private static final RespError ELEMENT_TOO_LONG =
-            RespError.of(
-                    "ERR an element of this payload is longer than a fifth of the Java heap; raise DUNLIN_HEAP");
 
     /// So often it begins again because of a snapshot; then it is done in one turn.
     private static final int RESTARTS_MAX = 3;
@@ -91,12 +87,16 @@ final class Restoration implements UnfinishedWork {
             }
             return ready;
         } catch (IOException e) {
-            boolean forHeap =
-                    PayloadReader.isOverLimit(e)
-                            && stringBytesMax() == ELEMENT_BYTES_MAX
-                            && reader.plainBytesMax() > ELEMENT_BYTES_MAX;
-            throw new CommandException(forHeap ? ELEMENT_TOO_LONG : RespError.BAD_DATA_FORMAT);
+            if (e instanceof RdbFormatException format && format.nextStep() != null) {
+                throw unsupported(format.reason() + "; " + format.nextStep());
+            }
+            throw new CommandException(RespError.BAD_DATA_FORMAT);
         }
+    }
+
+    /// {@return the error for a valid payload that this node cannot store}
+    static CommandException unsupported(String reason) {
+        return new CommandException(RespError.of("ERR Bad data format: " + reason));
     }
 
     private boolean slice(Args args) throws IOException {
@@ -114,16 +114,35 @@ final class Restoration implements UnfinishedWork {
             phase = Phase.TIMES;
         }
         if (phase == Phase.TIMES
-                && made.addTimes(() ->
-                        requireNonNull(times).next(args.address(PAYLOAD), stringBytesMax()))) {
+                && made.addTimes(() -> requireNonNull(times).next(args.address(PAYLOAD)))) {
             phase = Phase.LOG_FORM;
             if (ctx.effects().listening()
-                    && !reader.isCommon()
+                    && needsLogForm()
                     && SlicedDump.isLong(ctx.keyspace(), made.ref())) {
-                logForm = EntryDump.inSlices(ctx, made.ref(), DataFormat.COMMON);
+                logForm = EntryDump.inSlices(ctx, made.ref(), logFormat());
             }
         }
         return phase == Phase.LOG_FORM && (logForm == null || logForm.advance(made.ref()));
+    }
+
+    /// {@return whether some replica could not read the payload as it has come, or would miss the field TTLs in its trailer}
+    private boolean needsLogForm() {
+        return !reader.isCommon() || logFormat() != DataFormat.COMMON;
+    }
+
+    private DataFormat logFormat() {
+        int ref = requireNonNull(value).ref();
+        if (!TimedHash.is(Entry.kind(ctx.entry(ref)))) {
+            return DataFormat.COMMON;
+        }
+        DataFormat configured = EntryDump.configuredFormat(ctx);
+        // With `common`, replicas of any version must get the key.
+        return EntryDump.formatFor(
+                ctx,
+                ref,
+                configured == DataFormat.COMMON
+                        ? configured
+                        : ctx.services().formatOfReplicas().orElse(configured));
     }
 
     private void begin(Args args) throws IOException {
@@ -142,12 +161,10 @@ final class Restoration implements UnfinishedWork {
         if (ctx.client().fromPrimary()) {
             return RdbLimits.STRING_BYTES_MAX;
         }
-        long bytes =
-                Math.clamp(
-                        ctx.services().settings().get(Directives.MAX_BULK_BYTES),
-                        RdbLimits.DEFAULT.stringBytesMax(),
-                        RdbLimits.STRING_BYTES_MAX);
-        return (int) (reader.isString() ? bytes : Math.min(bytes, ELEMENT_BYTES_MAX));
+        return Math.clamp(
+                ctx.services().settings().get(Directives.MAX_BULK_BYTES),
+                RdbLimits.DEFAULT.stringBytesMax(),
+                RdbLimits.STRING_BYTES_MAX);
     }
 
     /// Gives the value its key, which must not exist.
@@ -173,11 +190,12 @@ final class Restoration implements UnfinishedWork {
             lengths[i] = bytes == 0 ? args.bytes(i) : bytes;
             at += bytes;
         }
-        if (!reader.isCommon()) {
+        if (needsLogForm()) {
             ByteBuf payload =
                     logForm != null
                             ? logForm.payload().retain()
-                            : EntryDump.of(ctx, requireNonNull(value).ref(), Long.MIN_VALUE);
+                            : EntryDump.of(
+                                    ctx, requireNonNull(value).ref(), Long.MIN_VALUE, logFormat());
             addresses[PAYLOAD] = kept(payload);
             lengths[PAYLOAD] = payload.readableBytes();
         }
@@ -194,6 +212,7 @@ final class Restoration implements UnfinishedWork {
 
     @Override
     public void close() {
+        reader.close();
         if (value != null) {
             value.discard();
         }

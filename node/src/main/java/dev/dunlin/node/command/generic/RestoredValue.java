@@ -8,12 +8,13 @@ import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.persistence.rdb.FieldTimesTrailer;
 import dev.dunlin.node.persistence.rdb.LongString;
 import dev.dunlin.node.persistence.rdb.RdbValue;
+import dev.dunlin.node.persistence.rdb.Unsupported;
 import dev.dunlin.node.persistence.rdb.VectorElements;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.HashValue;
 import dev.dunlin.node.value.ListValue;
 import dev.dunlin.node.value.OpenValue;
@@ -84,9 +85,9 @@ final class RestoredValue {
         work = 0;
         requireRoom(0);
         return switch (value) {
-            case RdbValue.StringBytes(byte[] bytes) -> block(ValueKind.STRING, bytes);
+            case RdbValue.StringBytes(byte[] bytes) -> block(ValueKind.STRING, Blob.of(bytes));
             case LongString pieces -> string(pieces);
-            case RdbValue.Sketch(byte[] bytes) -> block(ValueKind.SKETCH, bytes);
+            case RdbValue.Sketch(Blob bytes) -> block(ValueKind.SKETCH, bytes);
             case RdbValue.HashPairs pairs ->
                     fill(
                             ctx.values().hashes(),
@@ -103,7 +104,8 @@ final class RestoredValue {
             // Not counted, and so in one slice: the builder knows one set at a time.
             case VectorElements elements ->
                     fill(ctx.values().vectorSets(), elements, made -> addVector(made, elements));
-            case RdbValue.Opaque _ -> throw new CommandException(RespError.BAD_DATA_FORMAT);
+            case RdbValue.Opaque(String module) ->
+                    throw Restoration.unsupported(Unsupported.module(module).message(null));
         };
     }
 
@@ -121,7 +123,8 @@ final class RestoredValue {
             if (time == null) {
                 return true;
             }
-            made.expire(counted(time.field()), time.timeMs());
+            made.expireIfPresent(time.field(), time.fieldBytes(), time.timeMs());
+            work += (long) ELEMENT_BYTES + time.fieldBytes();
             ref = made.ref();
         }
         return false;
@@ -159,8 +162,11 @@ final class RestoredValue {
         }
     }
 
-    private byte[] counted(byte[] element) {
-        work += (long) ELEMENT_BYTES + element.length;
+    private Blob counted(Blob element) {
+        if (element.isNative()) {
+            requireRoom(element.bytes());
+        }
+        work += (long) ELEMENT_BYTES + element.bytes();
         return element;
     }
 
@@ -191,9 +197,9 @@ final class RestoredValue {
         ref = drafts.insert(0, key, keyBytes, hash, kind, bytes, expireAtMs);
     }
 
-    private boolean block(int kind, byte[] bytes) {
-        insert(kind, bytes.length);
-        Memory.copyIn(bytes, 0, Entry.value(ctx.entry(ref)), bytes.length);
+    private boolean block(int kind, Blob bytes) {
+        insert(kind, bytes.bytes());
+        bytes.copyTo(Entry.value(ctx.entry(ref)));
         return true;
     }
 
@@ -203,8 +209,7 @@ final class RestoredValue {
         }
         while (work < SLICE_BYTES && pieces.hasNext()) {
             long to = Entry.value(ctx.entry(ref)) + pieces.position();
-            byte[] piece = counted(pieces.next());
-            Memory.copyIn(piece, 0, to, piece.length);
+            counted(Blob.of(pieces.next())).copyTo(to);
         }
         return !pieces.hasNext();
     }
@@ -212,12 +217,12 @@ final class RestoredValue {
     private boolean addTimed(HashValue made, RdbValue.TimedHashPairs pairs) {
         boolean fresh = made.put(counted(pairs.field()), counted(pairs.value()));
         if (fresh && pairs.timeMs() != HashValue.NO_TIME) {
-            made.expire(pairs.field(), pairs.timeMs());
+            made.expireIfPresent(pairs.field(), pairs.timeMs());
         }
         return fresh;
     }
 
-    private boolean push(ListValue made, byte[] element) {
+    private boolean push(ListValue made, Blob element) {
         made.pushAll(List.of(counted(element)));
         return true;
     }
@@ -256,7 +261,7 @@ final class RestoredValue {
         }
 
         @Override
-        public byte[] member() {
+        public Blob member() {
             return counted(all.member());
         }
 
@@ -267,7 +272,7 @@ final class RestoredValue {
     }
 
     private boolean addVector(VectorSetValue made, VectorElements elements) {
-        List<byte[]> element = new ArrayList<>();
+        List<Blob> element = new ArrayList<>();
         elements.addTo(element);
         boolean first = ref == CommandContext.MISSING;
         if (!first) {
@@ -284,7 +289,8 @@ final class RestoredValue {
             if (part == null) {
                 return true;
             }
-            ctx.values().streamBuilder().add(made, part);
+            requireRoom(part.bytes());
+            require(ctx.values().streamBuilder().add(made, part));
             ref = made.ref();
             work += ELEMENT_BYTES + part.bytes();
         }

@@ -6,6 +6,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.list.Lists;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.ListValue;
 import java.util.List;
 import java.util.function.Consumer;
@@ -53,6 +54,6 @@ final class SortableKeys {
         if (old != CommandContext.MISSING) {
             ctx.database().delete(args.slot(argument), old, args.hash(argument));
         }
-        Lists.create(ctx, args, argument).pushAll(elements);
+        Lists.create(ctx, args, argument).pushAll(() -> elements.stream().map(Blob::of).iterator());
     }
 }

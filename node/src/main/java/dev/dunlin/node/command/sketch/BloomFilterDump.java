@@ -6,7 +6,9 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.BloomFilter;
+import io.netty.buffer.ByteBuf;
 
 /// BF.SCANDUMP and BF.LOADCHUNK: copy a filter in pieces.
 ///
@@ -69,12 +71,16 @@ final class BloomFilterDump {
     }
 
     private static void create(CommandContext ctx, Args args, BloomFilter filter) {
-        byte[] value = BloomFilter.fromDumpedHeader(args.copy(3));
+        ByteBuf value = BloomFilter.fromDumpedHeader(args.copy(3));
         if (value == null) {
             throw new CommandException(BAD_DATA);
         }
-        Sketches.create(ctx, args, filter, value.length, BAD_DATA);
-        filter.replace(value);
+        try {
+            Sketches.create(ctx, args, filter, value.readableBytes(), BAD_DATA);
+            filter.replace(Blob.of(value));
+        } finally {
+            value.release();
+        }
     }
 
     private static void load(BloomFilter filter, long position, long data, int dataBytes) {

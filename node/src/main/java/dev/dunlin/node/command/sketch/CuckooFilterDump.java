@@ -6,7 +6,9 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.CuckooFilter;
+import io.netty.buffer.ByteBuf;
 
 /// CF.SCANDUMP and CF.LOADCHUNK: copy a filter in pieces, numbered as in [BloomFilterDump].
 final class CuckooFilterDump {
@@ -79,11 +81,15 @@ final class CuckooFilterDump {
         if (args.bytes(3) != CuckooFilter.DUMPED_HEADER_BYTES) {
             throw new CommandException(BAD_HEADER);
         }
-        byte[] value = CuckooFilter.fromDumpedHeader(args.copy(3));
+        ByteBuf value = CuckooFilter.fromDumpedHeader(args.copy(3));
         if (value == null) {
             throw new CommandException(CANNOT_CREATE);
         }
-        Sketches.create(ctx, args, filter, value.length, CANNOT_CREATE);
-        filter.replace(value);
+        try {
+            Sketches.create(ctx, args, filter, value.readableBytes(), CANNOT_CREATE);
+            filter.replace(Blob.of(value));
+        } finally {
+            value.release();
+        }
     }
 }

@@ -13,6 +13,8 @@ import dev.dunlin.node.persistence.rdb.RdbSource;
 import dev.dunlin.node.persistence.rdb.RdbValue;
 import dev.dunlin.node.persistence.rdb.ValueCommands;
 import dev.dunlin.node.persistence.rdb.VectorElements;
+import dev.dunlin.node.value.Blob;
+import io.netty.buffer.ByteBuf;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -52,7 +54,9 @@ public final class BaseText {
                                 StandardOpenOption.WRITE)) {
             var out = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
             var limits = new RdbLimits(RdbLimits.STRING_BYTES_MAX, databases, true);
-            new BaseText(rdb, out).write(new RdbReader(RdbSource.of(input), limits));
+            try (var reader = new RdbReader(RdbSource.of(input, Files.size(rdb)), limits)) {
+                new BaseText(rdb, out).write(reader);
+            }
             out.flush();
             file.force(true);
         }
@@ -84,10 +88,8 @@ public final class BaseText {
                     commands.command(string.position() == 0 ? "SET" : "APPEND", key, string.next());
                 }
             }
-            case RdbValue.Sketch sketch ->
-                    commands.command("RESTORE", key, 0, DumpPayload.of(sketch));
-            case VectorElements elements ->
-                    commands.command("RESTORE", key, 0, elements.payload(rdb));
+            case RdbValue.Sketch sketch -> restore(key, DumpPayload.of(sketch));
+            case VectorElements elements -> restore(key, elements.payload(rdb));
             case RdbValue.Collection collection -> commands.collection(key, collection);
             case RdbValue.StreamParts parts -> commands.stream(key, List.of(), parts);
             case RdbValue.Opaque value ->
@@ -98,11 +100,22 @@ public final class BaseText {
         }
     }
 
-    private void append(List<byte[]> arguments) throws IOException {
+    private void restore(byte[] key, ByteBuf payload) throws IOException {
+        try {
+            commands.command("RESTORE", key, 0, Blob.of(payload));
+        } finally {
+            payload.release();
+        }
+    }
+
+    private void append(List<Blob> arguments) throws IOException {
         line('*', arguments.size());
-        for (byte[] argument : arguments) {
-            line('$', argument.length);
-            out.write(argument);
+        for (Blob argument : arguments) {
+            line('$', argument.bytes());
+            for (int at = 0; at < argument.bytes(); at += BUFFER_BYTES) {
+                out.write(
+                        argument.slice(at, Math.min(BUFFER_BYTES, argument.bytes() - at)).array());
+            }
             out.write('\r');
             out.write('\n');
         }

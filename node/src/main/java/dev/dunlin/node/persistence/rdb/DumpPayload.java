@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
+import dev.dunlin.node.offheap.MappedBuffer;
 import dev.dunlin.node.persistence.codec.Crc64;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.buffer.Unpooled;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,12 +19,12 @@ import java.nio.file.Path;
 /// | type | value ... | u16 RDB version | u64 CRC-64 of all before |
 /// ```
 ///
-/// Payloads are written as version 10, which Redis accepts since 7.0, and are read up to version 12, and those of Valkey 9.
+/// Payloads without field TTLs are written as version 10, which Redis accepts since 7.0. They are read up to version 14, and those of Valkey 9.
 ///
 /// Thread: stateless. Nothing here blocks, because a payload is completely in memory.
 public final class DumpPayload {
     private static final int VERSION_BYTES = 2;
-    private static final int VERSION_WITH_TIMES = 12;
+
     static final int FOOTER_BYTES = VERSION_BYTES + Crc64.BYTES;
     private static final VarHandle I64 =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -47,36 +46,35 @@ public final class DumpPayload {
             out.writeShortLE(RdbReader.VERSION_VALKEY);
         } else {
             out.writeShortLE(
-                    type == RdbType.HASH_METADATA.code() ? VERSION_WITH_TIMES : RdbWriter.VERSION);
+                    type == RdbType.HASH_METADATA.code()
+                            ? RdbWriter.VERSION_WITH_FIELD_TTLS
+                            : RdbWriter.VERSION);
         }
         out.writeLongLE(Crc64.update(crc, out, end, VERSION_BYTES));
     }
 
-    /// {@return the payload of a value that has been read}
-    public static byte[] of(RdbValue.Sketch value) {
-        ByteBuf memory = PooledByteBufAllocator.DEFAULT.directBuffer(value.bytes().length);
-        ByteBuf out = Unpooled.buffer(value.bytes().length + FOOTER_BYTES);
+    /// {@return the payload of a value that has been read, which the caller must release}
+    public static ByteBuf of(RdbValue.Sketch value) {
+        ByteBuf memory = MappedBuffer.allocate(value.bytes().bytes());
         try {
-            memory.writeBytes(value.bytes());
-            out.writeByte(RdbType.MODULE.code());
+            value.bytes().copyTo(memory.memoryAddress());
+            ByteBuf out = MappedBuffer.longest().writeByte(RdbType.MODULE.code());
             SketchRecord.write(new RdbEncoder(true), out, memory.memoryAddress());
             seal(out, 0);
-            byte[] payload = new byte[out.readableBytes()];
-            out.readBytes(payload);
-            return payload;
+            return out;
         } finally {
             memory.release();
         }
     }
 
-    /// {@return the payload of a value that is in a file, without being decoded}
+    /// {@return the payload of a value that is in a file, without being decoded; the caller must release it}
     ///
     /// @param offset where the value begins, behind its type and key
-    static byte[] of(Path file, RdbType type, long offset, long bytes) throws IOException {
+    static ByteBuf of(Path file, RdbType type, long offset, long bytes) throws IOException {
         if (bytes > RdbLimits.STRING_BYTES_MAX - FOOTER_BYTES - 1) {
             throw new IOException("a value of " + bytes + " bytes is too long for a command");
         }
-        ByteBuf out = Unpooled.buffer((int) bytes + FOOTER_BYTES + 1);
+        ByteBuf out = MappedBuffer.allocate((int) bytes + FOOTER_BYTES + 1);
         out.writeByte(type.code());
         try (FileChannel from = FileChannel.open(file)) {
             while (out.writerIndex() <= bytes) {
@@ -85,9 +83,12 @@ public final class DumpPayload {
                     throw new EOFException("the file has become shorter");
                 }
             }
+        } catch (IOException e) {
+            out.release();
+            throw e;
         }
         seal(out, 0);
-        return out.array();
+        return out;
     }
 
     /// {@return whether version and checksum are right; if not, RESTORE says "DUMP payload version or checksum are wrong"}
@@ -132,11 +133,21 @@ public final class DumpPayload {
     private static RdbValue parse(byte[] payload, int index, int bytes, RdbLimits limits)
             throws IOException {
         var input = new RdbInput(payload, index, bytes - FOOTER_BYTES);
-        int code = input.readByte();
-        RdbType type = RdbType.ofCode(code, version(payload, index, bytes));
-        if (type == null) {
-            throw input.corrupt("unknown type " + code);
+        var decoder = new RdbDecoder(input, limits);
+        RdbType type = readType(decoder, version(payload, index, bytes));
+        return new ValueParser(decoder).parse(type);
+    }
+
+    /// Reads the first byte of a payload.
+    static RdbType readType(RdbDecoder decoder, int version) throws IOException {
+        int code = decoder.input().readByte();
+        if (RdbReader.isKeyMetadata(code, version)) {
+            throw decoder.unsupported(Unsupported.KEY_METADATA);
         }
-        return new ValueParser(new RdbDecoder(input, limits)).parse(type);
+        RdbType type = RdbType.ofCode(code, version);
+        if (type == null) {
+            throw decoder.corrupt("unknown type " + code);
+        }
+        return type;
     }
 }

@@ -13,8 +13,8 @@ final class DuplicateFields {
 
     private DuplicateFields() {}
 
-    static boolean isWorthLooking(long elements) {
-        return elements / 2 <= PAIRS_MAX;
+    static boolean isWorthLooking(PackedElements packed, long elements) {
+        return elements / 2 <= PAIRS_MAX && !packed.blob().isNative();
     }
 
     /// {@return whether a field occurs twice; afterwards `pairs` is at its start again}
@@ -40,7 +40,7 @@ final class DuplicateFields {
         Set<ByteBuffer> seen = new HashSet<>();
         boolean any = false;
         while (!any && pairs.next()) {
-            any = !seen.add(ByteBuffer.wrap(pairs.element()));
+            any = !seen.add(pairs.element().view());
             pairs.next();
         }
         pairs.cursor = start;

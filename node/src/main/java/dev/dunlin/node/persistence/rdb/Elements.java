@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
+import dev.dunlin.node.value.Blob;
 import java.io.IOException;
 
 /// A cursor over the elements of a collection, in the order of the file, however they are packed. It starts
@@ -17,8 +18,8 @@ interface Elements {
     /// @return false after the last element
     boolean next() throws IOException;
 
-    /// {@return the current element, in an array that belongs to the caller}
-    byte[] element();
+    /// {@return the current element}
+    Blob element();
 
     /// Skips the remaining elements.
     default void drain() throws IOException {

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class FieldTimesTrailer {
     /// A field and when it expires.
     ///
+    /// @param field its address in the payload
     /// @param timeMs Unix time in milliseconds, positive
-    @SuppressWarnings("ArrayRecordComponent") // Handed over: nobody else keeps it.
-    public record FieldTime(byte[] field, long timeMs) {}
+    public record FieldTime(long field, int fieldBytes, long timeMs) {}
 
     private static final long MARK =
             ByteBuffer.wrap("dunlinHX".getBytes(US_ASCII)).order(ByteOrder.LITTLE_ENDIAN).getLong();
@@ -62,16 +62,15 @@ public final class FieldTimesTrailer {
     /// {@return the next field, or null when no valid one follows}
     ///
     /// @param payload where the payload is now
-    public @Nullable FieldTime next(long payload, int fieldBytesMax) {
+    public @Nullable FieldTime next(long payload) {
         int room = to - at - FIELD_BYTES_MIN;
         int bytes = room < 0 ? -1 : Memory.getInt(payload + at);
-        if (bytes < 0 || bytes > Math.min(room, fieldBytesMax)) {
+        if (bytes < 0 || bytes > room) {
             return null;
         }
-        byte[] field = new byte[bytes];
-        Memory.copyOut(payload + at + Integer.BYTES, field, 0, bytes);
+        long field = payload + at + Integer.BYTES;
         at += FIELD_BYTES_MIN + bytes;
         long timeMs = Memory.getLong(payload + at - Long.BYTES);
-        return timeMs > 0 ? new FieldTime(field, timeMs) : null;
+        return timeMs > 0 ? new FieldTime(field, bytes, timeMs) : null;
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
+import dev.dunlin.node.value.Blob;
+
 /// The elements of an intset: integers in ascending order, without duplicates.
 ///
 /// ```
@@ -12,18 +14,18 @@ final class IntsetElements extends PackedElements {
 
     private final int width;
 
-    private IntsetElements(byte[] blob, int width) {
+    private IntsetElements(Blob blob, int width) {
         super(blob);
         this.width = width;
         cursor = HEADER_BYTES;
     }
 
     /// {@return the elements of a blob, after checking each of them}
-    static IntsetElements of(byte[] blob, RdbDecoder decoder) throws RdbFormatException {
-        if (blob.length < HEADER_BYTES) {
+    static IntsetElements of(Blob blob, RdbDecoder decoder) throws RdbFormatException {
+        if (blob.bytes() < HEADER_BYTES) {
             throw decoder.corrupt("intset: too short");
         }
-        long width = (int) I32.get(blob, 0) & 0xffffffffL;
+        long width = blob.view().getInt(0) & 0xffffffffL;
         if (width != 2 && width != 4 && width != 8) {
             throw decoder.corrupt("intset: elements of " + width + " bytes");
         }
@@ -34,7 +36,7 @@ final class IntsetElements extends PackedElements {
 
     @Override
     public boolean next() {
-        if (cursor == blob.length) {
+        if (cursor == blob().bytes()) {
             return false;
         }
         setInteger(valueAt(cursor));
@@ -52,11 +54,11 @@ final class IntsetElements extends PackedElements {
 
     private void check(RdbDecoder decoder) throws RdbFormatException {
         long count = u32(4);
-        if (count == 0 || HEADER_BYTES + count * width != blob.length) {
+        if (count == 0 || HEADER_BYTES + count * width != blob().bytes()) {
             throw decoder.corrupt(
-                    "intset: " + count + " elements of " + width + " bytes in " + blob.length);
+                    "intset: " + count + " elements of " + width + " bytes in " + blob().bytes());
         }
-        for (int index = HEADER_BYTES + width; index < blob.length; index += width) {
+        for (int index = HEADER_BYTES + width; index < blob().bytes(); index += width) {
             if (valueAt(index - width) >= valueAt(index)) {
                 throw decoder.corrupt("intset: not in ascending order, at " + index);
             }

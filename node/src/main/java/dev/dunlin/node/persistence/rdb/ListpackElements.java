@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
-/// The elements of a listpack that was read into an array. For the layout see [dev.dunlin.node.value.Listpack].
+import dev.dunlin.node.value.Blob;
+
+/// The elements of a listpack that was read into memory. For the layout see [dev.dunlin.node.value.Listpack].
 final class ListpackElements extends PackedElements {
     private static final int HEADER_BYTES = 6;
     private static final int COUNT_UNKNOWN = 0xffff;
     private static final int END = 0xff;
 
-    private ListpackElements(byte[] blob) {
+    private ListpackElements(Blob blob) {
         super(blob);
         cursor = HEADER_BYTES;
     }
 
     /// {@return the elements of a blob, after checking each of them}
-    static ListpackElements of(byte[] blob, RdbDecoder decoder) throws RdbFormatException {
+    static ListpackElements of(Blob blob, RdbDecoder decoder) throws RdbFormatException {
         var elements = new ListpackElements(blob);
         elements.check(decoder);
         return elements;
@@ -91,8 +93,8 @@ final class ListpackElements extends PackedElements {
     }
 
     private void check(RdbDecoder decoder) throws RdbFormatException {
-        int end = blob.length - 1;
-        if (end < HEADER_BYTES || u32(0) != blob.length || u8(end) != END) {
+        int end = blob().bytes() - 1;
+        if (end < HEADER_BYTES || u32(0) != blob().bytes() || u8(end) != END) {
             throw decoder.corrupt("listpack: wrong size or no end mark");
         }
         int index = HEADER_BYTES;

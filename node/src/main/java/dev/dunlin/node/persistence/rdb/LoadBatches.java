@@ -2,6 +2,7 @@
 package dev.dunlin.node.persistence.rdb;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.StreamPart;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -58,7 +59,8 @@ public final class LoadBatches {
             throw new IllegalArgumentException("bytesMax " + bytesMax + ", stepsMax " + stepsMax);
         }
         this.reader = reader;
-        this.bytesMax = bytesMax;
+        // A long element must end its batch, because the reader keeps only the last one.
+        this.bytesMax = Math.min(bytesMax, Blob.LONG_BYTES);
         this.stepsMax = stepsMax;
     }
 
@@ -83,7 +85,13 @@ public final class LoadBatches {
             }
         }
         var batch =
-                new LoadBatch(List.copyOf(steps), bytes, reader.offset(), emptyKeysSkipped, ended);
+                new LoadBatch(
+                        List.copyOf(steps),
+                        bytes,
+                        reader.offset(),
+                        emptyKeysSkipped,
+                        ended,
+                        reader.retainLongStrings());
         steps = new ArrayList<>();
         bytes = 0;
         run = null;
@@ -167,16 +175,16 @@ public final class LoadBatches {
                 string = pieces;
                 collectionKey = key;
             }
-            case RdbValue.Sketch(byte[] value) ->
+            case RdbValue.Sketch(Blob value) ->
                     add(
                             new LoadStep.PutPacked(key, RdbType.MODULE, value),
-                            (long) key.name().length + value.length);
+                            (long) key.name().length + value.bytes());
             case RdbValue.Collection elements -> {
-                byte[] blob = elements.blob();
-                if (blob != null && blob.length <= bytesMax) {
+                Blob blob = elements.blob();
+                if (blob != null && !blob.isNative() && blob.bytes() <= bytesMax) {
                     add(
                             new LoadStep.PutPacked(key, elements.type(), blob),
-                            (long) key.name().length + blob.length);
+                            (long) key.name().length + blob.bytes());
                 } else {
                     collection = elements;
                     collectionKey = key;
@@ -189,7 +197,7 @@ public final class LoadBatches {
                 collectionBegun = false;
             }
             case RdbValue.Opaque value ->
-                    add(new LoadStep.Unsupported(key, value.type()), key.name().length);
+                    add(new LoadStep.ModuleValue(key, value.module()), key.name().length);
         }
     }
 
@@ -214,7 +222,7 @@ public final class LoadBatches {
     }
 
     private void takeElements(LoadStep.Key key, RdbValue.Collection from) throws IOException {
-        List<byte[]> taken = new ArrayList<>();
+        List<Blob> taken = new ArrayList<>();
         long payloadBytes = key.name().length;
         boolean ends;
         // Take at least one element, because a key as long as a batch would
@@ -225,8 +233,8 @@ public final class LoadBatches {
             if (!ends) {
                 from.addTo(taken);
             }
-            for (byte[] element : taken.subList(before, taken.size())) {
-                payloadBytes += (long) element.length + ELEMENT_OVERHEAD_BYTES;
+            for (Blob element : taken.subList(before, taken.size())) {
+                payloadBytes += (long) element.bytes() + ELEMENT_OVERHEAD_BYTES;
             }
         } while (!ends && bytes + payloadBytes < bytesMax);
         if (!taken.isEmpty()) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.StreamPart;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +23,10 @@ public sealed interface LoadStep {
         return switch (this) {
             case PutString(Key key, byte[] _) -> key;
             case PutPiece piece -> piece.key();
-            case PutPacked(Key key, RdbType _, byte[] _) -> key;
-            case PutElements(Key key, RdbType _, List<byte[]> _, boolean _) -> key;
+            case PutPacked(Key key, RdbType _, Blob _) -> key;
+            case PutElements(Key key, RdbType _, List<Blob> _, boolean _) -> key;
             case PutStream(Key key, StreamPart _, boolean _) -> key;
-            case Unsupported(Key key, RdbType _) -> key;
+            case ModuleValue(Key key, String _) -> key;
             case Fact _, Function _, ModuleDataSkipped _, SizeHint _, PutStrings _ -> null;
         };
     }
@@ -33,10 +34,10 @@ public sealed interface LoadStep {
     /// {@return whether it is the first step about its key}
     default boolean isFirst() {
         return switch (this) {
-            case PutElements(Key _, RdbType _, List<byte[]> _, boolean first) -> first;
+            case PutElements(Key _, RdbType _, List<Blob> _, boolean first) -> first;
             case PutStream(Key _, StreamPart _, boolean first) -> first;
             case PutPiece piece -> piece.position() == 0;
-            case PutString _, PutPacked _, Unsupported _ -> true;
+            case PutString _, PutPacked _, ModuleValue _ -> true;
             case Fact _, Function _, ModuleDataSkipped _, SizeHint _, PutStrings _ -> false;
         };
     }
@@ -69,15 +70,14 @@ public sealed interface LoadStep {
     /// A key with a small collection, all in one blob, which passed every check and has no duplicates.
     ///
     /// @param type format of the blob
-    @SuppressWarnings("ArrayRecordComponent") // See the interface.
-    record PutPacked(Key key, RdbType type, byte[] blob) implements LoadStep {}
+    record PutPacked(Key key, RdbType type, Blob blob) implements LoadStep {}
 
     /// Elements of a collection; a long one comes in several consecutive steps.
     ///
     /// @param type type of the collection
     /// @param elements as [RdbValue.Collection#addTo] adds them
     /// @param first whether this step creates the key
-    record PutElements(Key key, RdbType type, List<byte[]> elements, boolean first)
+    record PutElements(Key key, RdbType type, List<Blob> elements, boolean first)
             implements LoadStep {}
 
     /// A part of a stream; the parts come in consecutive steps.
@@ -85,6 +85,6 @@ public sealed interface LoadStep {
     /// @param first whether this step creates the key
     record PutStream(Key key, StreamPart part, boolean first) implements LoadStep {}
 
-    /// A key whose value is valid, but of a type that this node does not support.
-    record Unsupported(Key key, RdbType type) implements LoadStep {}
+    /// A key whose value is valid, but of a module that this node does not support.
+    record ModuleValue(Key key, String module) implements LoadStep {}
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
+import dev.dunlin.node.value.Blob;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.Arrays;
 
@@ -9,7 +11,7 @@ import java.util.Arrays;
 /// Thread: one reader.
 public final class LongString implements RdbValue {
     /// Shorter strings are read in one piece.
-    static final int BYTES_MIN = 1 << 20;
+    static final int BYTES_MIN = Blob.LONG_BYTES;
 
     private static final int PIECE_BYTES = 64 << 10;
 
@@ -71,6 +73,13 @@ public final class LongString implements RdbValue {
         previous = endOffset == NOT_COMPRESSED ? input.readBytes(wanted) : decompress(wanted);
         position += previous.length;
         return previous;
+    }
+
+    /// Appends all remaining pieces.
+    void appendTo(ByteBuf out) throws IOException {
+        while (hasNext()) {
+            out.writeBytes(next());
+        }
     }
 
     /// {@return `wanted` bytes and the rest of the last token; [Lzf] has the format}

@@ -37,13 +37,21 @@ final class ModuleData {
         return name;
     }
 
+    /// Skips the metadata of a key: a count, then four bytes of name and the data for each module.
+    static void skipKeyMetadata(RdbDecoder decoder) throws IOException {
+        for (long left = decoder.readCount("kinds of key metadata", 5); left > 0; left--) {
+            decoder.input().skip(Integer.BYTES);
+            skipToEnd(decoder);
+        }
+    }
+
     private static void skipToEnd(RdbDecoder decoder) throws IOException {
         for (int opcode = opcode(decoder); opcode != END; opcode = opcode(decoder)) {
             switch (opcode) {
                 case SIGNED, UNSIGNED -> decoder.readNumber();
                 case FLOAT -> decoder.input().skip(Float.BYTES);
                 case DOUBLE -> decoder.input().skip(Double.BYTES);
-                case STRING -> decoder.readString();
+                case STRING -> decoder.readStringValue().drain();
                 default -> throw decoder.corrupt("module data: unknown opcode " + opcode);
             }
         }
@@ -54,7 +62,7 @@ final class ModuleData {
     }
 
     /// Nine letters of six bits, then the version of the encoding.
-    private static String name(long id) {
+    static String name(long id) {
         var name = new StringBuilder();
         for (int i = NAME_CHARS - 1; i >= 0; i--) {
             name.append(NAME_LETTERS.charAt((int) (id >>> (VERSION_BITS + 6 * i)) & 0x3f));

@@ -1,24 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.IntegerText;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 
 /// Elements packed in one blob. All of it is checked when this object is created, so reading the elements cannot fail.
 ///
 /// A subclass says where the current element is: text in the blob, or an integer.
 abstract class PackedElements implements Elements {
-    static final VarHandle I16 =
-            MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
-    static final VarHandle I32 =
-            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
-    static final VarHandle I64 =
-            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-
-    final byte[] blob;
+    private final Blob blob;
+    private final ByteBuffer view;
 
     /// Where the next element starts.
     int cursor;
@@ -30,8 +22,9 @@ abstract class PackedElements implements Elements {
     private int textIndex;
     private int textBytes;
 
-    PackedElements(byte[] blob) {
+    PackedElements(Blob blob) {
         this.blob = blob;
+        this.view = blob.view();
     }
 
     @Override
@@ -43,13 +36,13 @@ abstract class PackedElements implements Elements {
     public abstract boolean next();
 
     @Override
-    public final byte[] element() {
+    public final Blob element() {
         if (!integer) {
-            return Arrays.copyOfRange(blob, textIndex, textIndex + textBytes);
+            return blob.slice(textIndex, textBytes);
         }
         byte[] text = new byte[IntegerText.textBytes(value)];
         IntegerText.write(value, text, 0);
-        return text;
+        return Blob.of(text);
     }
 
     /// {@return whether the current element is stored as an integer}
@@ -62,14 +55,14 @@ abstract class PackedElements implements Elements {
         return value;
     }
 
-    final byte[] blob() {
+    final Blob blob() {
         return blob;
     }
 
-    /// {@return a hash of the current element's text}
+    /// {@return a hash of the current element's text; only for a blob on the heap}
     final long hash() {
         if (!integer) {
-            return hash(blob, textIndex, textBytes);
+            return hash(blob.array(), textIndex, textBytes);
         }
         return hash(digits, 0, IntegerText.write(value, digits, 0));
     }
@@ -99,19 +92,19 @@ abstract class PackedElements implements Elements {
     }
 
     final int u8(int index) {
-        return blob[index] & 0xff;
+        return view.get(index) & 0xff;
     }
 
     final int i16(int index) {
-        return (short) I16.get(blob, index);
+        return view.getShort(index);
     }
 
     final int i24(int index) {
-        return (i16(index) & 0xffff) | (blob[index + 2] << 16);
+        return (i16(index) & 0xffff) | (view.get(index + 2) << 16);
     }
 
     final int i32(int index) {
-        return (int) I32.get(blob, index);
+        return view.getInt(index);
     }
 
     final long u32(int index) {
@@ -119,6 +112,6 @@ abstract class PackedElements implements Elements {
     }
 
     final long i64(int index) {
-        return (long) I64.get(blob, index);
+        return view.getLong(index);
     }
 }

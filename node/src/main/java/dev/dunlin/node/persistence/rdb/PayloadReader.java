@@ -3,8 +3,8 @@ package dev.dunlin.node.persistence.rdb;
 
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.persistence.codec.Crc64;
-import dev.dunlin.node.persistence.codec.Lzf;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// Reads a [DumpPayload] where it has arrived, in native memory, and no more of it at a time than it is asked for.
 ///
@@ -18,6 +18,7 @@ public final class PayloadReader implements RdbSource {
     private int summed;
     private long crc = Crc64.START;
     private int position;
+    private @Nullable RdbDecoder decoder;
 
     public PayloadReader(long address, int bytes) {
         this.address = address;
@@ -60,37 +61,30 @@ public final class PayloadReader implements RdbSource {
         return version() <= RdbWriter.VERSION && typeCode() <= RdbType.STREAM_2.code();
     }
 
-    public boolean isString() {
-        return typeCode() == RdbType.STRING.code();
-    }
-
-    /// {@return the most that can come out of it, if all is compressed}
-    public long plainBytesMax() {
-        return (long) bytes * Lzf.EXPANSION_MAX;
-    }
-
     /// {@return the value of an intact payload, from its beginning; reading on may still find it invalid}
     public RdbValue open(RdbLimits limits) throws IOException {
+        close();
+        position = 0;
+        RdbInput input;
         if (bytes <= COPIED_BYTES_MAX) {
             byte[] copy = new byte[bytes];
             Memory.copyOut(address, copy, 0, bytes);
-            return DumpPayload.decode(copy, 0, bytes, limits);
+            input = new RdbInput(copy, 0, bytes - DumpPayload.FOOTER_BYTES);
+        } else {
+            input = new RdbInput(this, false);
         }
-        position = 0;
-        var decoder = new RdbDecoder(new RdbInput(this, false), limits);
-        RdbType type = RdbType.ofCode(decoder.input().readByte(), version());
-        if (type == null) {
-            throw decoder.corrupt("unknown type " + typeCode());
-        }
+        decoder = new RdbDecoder(input, limits);
+        RdbType type = DumpPayload.readType(decoder, version());
         return type == RdbType.STRING
                 ? decoder.readStringValue()
                 : new ValueParser(decoder).parse(type);
     }
 
-    /// {@return whether reading has failed because a string is longer than the limits allow}
-    public static boolean isOverLimit(IOException failure) {
-        return failure instanceof RdbFormatException format
-                && format.reason().endsWith(" are allowed");
+    /// Frees the long elements of the value that was opened last.
+    public void close() {
+        if (decoder != null) {
+            decoder.memory().free();
+        }
     }
 
     @Override

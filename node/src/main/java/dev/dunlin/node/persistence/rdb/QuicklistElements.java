@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
+import dev.dunlin.node.value.Blob;
 import java.io.IOException;
 
 /// The elements of a list that is stored as a series of nodes: packed blobs or, for large ones, single elements.
 final class QuicklistElements implements Elements {
     private static final int PLAIN = 1;
     private static final int PACKED = 2;
-    private static final byte[] NO_BYTES = {};
-
     private final RdbDecoder decoder;
 
     /// Whether the nodes are listpacks or plain elements. Otherwise they are ziplists.
@@ -44,30 +43,30 @@ final class QuicklistElements implements Elements {
     }
 
     @Override
-    public byte[] element() {
+    public Blob element() {
         return node.element();
     }
 
     private Elements readNode() throws IOException {
         if (!withContainers) {
-            return ZiplistElements.of(decoder.readString(), decoder);
+            return ZiplistElements.of(decoder.readBlob(), decoder);
         }
         long container = decoder.readNumber();
         if (container == PLAIN) {
-            return new Single(decoder.readString());
+            return new Single(decoder.readBlob());
         }
         if (container == PACKED) {
-            return ListpackElements.of(decoder.readString(), decoder);
+            return ListpackElements.of(decoder.readBlob(), decoder);
         }
         throw decoder.corrupt("list node of container type " + Long.toUnsignedString(container));
     }
 
     /// A node that is a single element.
     private static final class Single implements Elements {
-        private byte[] element;
+        private Blob element;
         private boolean taken;
 
-        Single(byte[] element) {
+        Single(Blob element) {
             this.element = element;
         }
 
@@ -79,7 +78,7 @@ final class QuicklistElements implements Elements {
         @Override
         public boolean next() {
             if (taken) {
-                element = NO_BYTES;
+                element = Blob.EMPTY;
                 return false;
             }
             taken = true;
@@ -87,7 +86,7 @@ final class QuicklistElements implements Elements {
         }
 
         @Override
-        public byte[] element() {
+        public Blob element() {
             return element;
         }
     }

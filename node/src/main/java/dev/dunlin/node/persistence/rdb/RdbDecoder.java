@@ -3,10 +3,14 @@ package dev.dunlin.node.persistence.rdb;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.persistence.codec.Lzf;
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.IntegerText;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// Reads lengths, strings and floating-point numbers as RDB files encode them.
 ///
@@ -29,11 +33,16 @@ final class RdbDecoder {
     /// More than any writer needs for a double.
     private static final int SCORE_CHARS_MAX = 128;
 
-    /// The part of the heap that can hold a large array is no larger.
-    private static final long ARRAY_BYTES_MAX = Runtime.getRuntime().maxMemory() / 3 * 2;
+    /// Keys and names stay on the Java heap, where a few copies must fit. Commands refuse longer ones too.
+    private static final long NAME_BYTES_MAX = HeapBudget.maxBytes() / 5;
 
     private final RdbInput input;
     private final RdbLimits limits;
+    private final ReaderMemory memory = new ReaderMemory();
+
+    /// The key whose value is being read; null in a payload, and between keys.
+    private byte @Nullable [] key;
+
     private final byte[] digits = new byte[IntegerText.TEXT_BYTES_MAX];
 
     RdbDecoder(RdbInput input, RdbLimits limits) {
@@ -43,6 +52,22 @@ final class RdbDecoder {
 
     RdbInput input() {
         return input;
+    }
+
+    ReaderMemory memory() {
+        return memory;
+    }
+
+    byte @Nullable [] key() {
+        return key;
+    }
+
+    void key(byte @Nullable [] current) {
+        key = current;
+    }
+
+    RdbFormatException unsupported(Unsupported data) {
+        return new RdbFormatException(input.offset(), data.problem(key), data.nextStep());
     }
 
     RdbFormatException corrupt(String reason) {
@@ -116,6 +141,18 @@ final class RdbDecoder {
         return new RdbValue.StringBytes(readString(lead));
     }
 
+    /// {@return a string of any length; [ReaderMemory] says how long it is valid}
+    Blob readBlob() throws IOException {
+        RdbValue value = readStringValue();
+        if (!(value instanceof LongString pieces)) {
+            return Blob.of(((RdbValue.StringBytes) value).bytes());
+        }
+        ByteBuf whole = memory.forString(pieces.bytes());
+        pieces.appendTo(whole);
+        return Blob.of(whole);
+    }
+
+    /// {@return a key or a name, on the Java heap}
     byte[] readString() throws IOException {
         return readString(input.readByte());
     }
@@ -155,16 +192,17 @@ final class RdbDecoder {
     }
 
     private void requireHeap(int bytes) throws RdbFormatException {
-        if (bytes > ARRAY_BYTES_MAX) {
-            throw corrupt(
-                    "an element of "
-                            + bytes
-                            + " bytes needs a Java heap of three times that; raise DUNLIN_HEAP");
+        if (bytes > NAME_BYTES_MAX) {
+            throw new RdbFormatException(
+                    input.offset(),
+                    "a key or name of " + bytes + " bytes needs a Java heap of five times that",
+                    "raise DUNLIN_HEAP");
         }
     }
 
     private byte[] readCompressed(int packedBytes, int bytes) throws IOException {
-        requireHeap(bytes);
+        input.expect(packedBytes);
+        requireHeap(Math.max(packedBytes, bytes));
         byte[] packed = input.readBytes(packedBytes);
         byte[] plain = new byte[bytes];
         Lzf.Outcome outcome = Lzf.decompress(packed, 0, packedBytes, plain, 0, bytes);
@@ -207,13 +245,16 @@ final class RdbDecoder {
             case 253 -> Double.NaN;
             case 254 -> Double.POSITIVE_INFINITY;
             case 255 -> Double.NEGATIVE_INFINITY;
-            default -> parseScore(input.readBytes(bytes));
+            default -> parseScore(Blob.of(input.readBytes(bytes)));
         };
     }
 
     /// {@return the number in a score's text, parsed like C's `strtod` does, but without hexadecimal}
-    double parseScore(byte[] text) throws RdbFormatException {
-        String number = new String(text, ISO_8859_1);
+    double parseScore(Blob text) throws RdbFormatException {
+        if (text.isNative()) {
+            throw corrupt("score expected, found " + text.bytes() + " bytes of other text");
+        }
+        String number = new String(text.array(), ISO_8859_1);
         return switch (number) {
             case "inf", "+inf" -> Double.POSITIVE_INFINITY;
             case "-inf" -> Double.NEGATIVE_INFINITY;

@@ -3,6 +3,9 @@ package dev.dunlin.node.persistence.rdb;
 
 /// The first byte of a record in an RDB file, unless that is the type of a value ([RdbType]).
 final class RdbOpcode {
+    /// What modules have attached to the key that follows, since Redis 8.6.
+    static final int KEY_METADATA = 0xf3;
+
     /// How many keys a slot has. Cluster nodes write this since Redis 7.4.
     static final int SLOT_INFO = 0xf4;
 

@@ -8,9 +8,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads an RDB file of version 1 to 12, or of version 80, which begins with `VALKEY080`, record by record, from a source that may be endless, slow or hostile.
+/// Reads an RDB file of version 1 to 14, or of version 80, which begins with `VALKEY080`, record by record, from a source that may be endless, slow or hostile.
 ///
 /// ```
 /// REDIS0010 | fa aux.. | fe db | fb sizes | (fc expiry) type key value ... | ff | crc64
@@ -19,10 +20,15 @@ import org.jspecify.annotations.Nullable;
 /// Every error in the file leads to an [RdbFormatException], after which the reader must not be used any more. A length in the
 /// file does not reserve memory: memory grows with the bytes that arrive, and is limited by [RdbLimits] for each string.
 ///
+/// Long elements are kept in native memory until the next element or record is read, or the reader is closed.
+///
 /// Thread: one, which blocks when the source does. So it should not be the node's loop.
-public final class RdbReader {
+public final class RdbReader implements AutoCloseable {
     /// The newest version that is read.
-    public static final int VERSION_MAX = 12;
+    public static final int VERSION_MAX = 14;
+
+    /// The first version with key metadata and with [RdbType#STREAM_4].
+    static final int VERSION_REDIS_8_6 = 13;
 
     /// The version of Valkey 9, which has the types of version 11 and one more.
     static final int VERSION_VALKEY = 80;
@@ -47,7 +53,7 @@ public final class RdbReader {
     private long emptyKeysSkipped;
     private boolean ended;
     private boolean hasChecksum;
-    private byte @Nullable [] currentKey;
+
     private @Nullable RdbType currentType;
 
     /// The value that was returned last, which must be read to its end before the next record.
@@ -96,7 +102,7 @@ public final class RdbReader {
 
     /// {@return the key that was read last, whose value may be invalid; null when something else came after it}
     public byte @Nullable [] currentKey() {
-        return currentKey;
+        return decoder.key();
     }
 
     /// {@return the type of the value that was read last; null when something else came after it}
@@ -141,12 +147,27 @@ public final class RdbReader {
 
     private void keepPayload(RdbType type) {
         switch (type) {
-            case STREAM, STREAM_2, STREAM_3, MODULE -> {
-                kept = Unpooled.buffer(1, payloadBytesMax).writeByte(type.code());
-                input.copyTo(kept);
-            }
+            case STREAM, STREAM_2, STREAM_3, MODULE -> keepAs(type);
+            // StreamReader leaves out what these add, so that older servers can read the payload.
+            case STREAM_4, STREAM_5 -> keepAs(RdbType.STREAM_3);
             default -> {}
         }
+    }
+
+    private void keepAs(RdbType type) {
+        kept = Unpooled.buffer(1, payloadBytesMax).writeByte(type.code());
+        input.copyTo(kept);
+    }
+
+    /// See [ReaderMemory#retainStrings].
+    List<ByteBuf> retainLongStrings() {
+        return decoder.memory().retainStrings();
+    }
+
+    /// Frees native memory. The source stays open.
+    @Override
+    public void close() {
+        decoder.memory().free();
     }
 
     /// Skips what is left of the previous value, and reads the next record.
@@ -199,7 +220,17 @@ public final class RdbReader {
         for (char c : magic.substring("REDIS".length()).toCharArray()) {
             number = c >= '0' && c <= '9' && number >= 0 ? number * 10 + c - '0' : -1;
         }
-        if (number < 1 || number > VERSION_MAX) {
+        if (number > VERSION_MAX) {
+            throw new RdbFormatException(
+                    input.offset(),
+                    "RDB version "
+                            + magic.substring("REDIS".length())
+                            + " cannot be read, only 1 to "
+                            + VERSION_MAX
+                            + " (Redis 8.8)",
+                    "use a newer Dunlin, or copy the keys with a tool that sends ordinary commands");
+        }
+        if (number < 1) {
             throw input.corrupt(
                     "RDB version "
                             + magic.substring("REDIS".length()).replaceAll("[^0-9]", "?")
@@ -211,7 +242,8 @@ public final class RdbReader {
 
     /// {@return the next record, or null for one without a meaning here}
     private @Nullable RdbRecord readRecord() throws IOException {
-        currentKey = null;
+        decoder.key(null);
+        decoder.memory().free();
         currentType = null;
         int opcode = input.readByte();
         return switch (opcode) {
@@ -254,8 +286,14 @@ public final class RdbReader {
         long expireAtMs = RdbRecord.Entry.NEVER;
         long idleSeconds = RdbRecord.Entry.UNKNOWN;
         int frequency = RdbRecord.Entry.UNKNOWN;
+        boolean hasMetadata = false;
         int opcode = first;
         while (true) {
+            if (isKeyMetadata(opcode, version)) {
+                ModuleData.skipKeyMetadata(decoder);
+                hasMetadata = true;
+                opcode = input.readByte();
+            }
             switch (opcode) {
                 case RdbOpcode.EXPIRE_AT_MS -> expireAtMs = expiry(input.readLong());
                 case RdbOpcode.EXPIRE_AT_SECONDS -> expireAtMs = expiry(input.readInt() * 1000L);
@@ -265,7 +303,10 @@ public final class RdbReader {
                     RdbType type = type(opcode);
                     currentType = type;
                     byte[] key = decoder.readString();
-                    currentKey = key;
+                    decoder.key(key);
+                    if (hasMetadata) {
+                        throw decoder.unsupported(Unsupported.KEY_METADATA);
+                    }
                     if (payloadBytesMax > 0) {
                         keepPayload(type);
                     }
@@ -281,6 +322,12 @@ public final class RdbReader {
             }
             opcode = input.readByte();
         }
+    }
+
+    static boolean isKeyMetadata(int opcode, int version) {
+        return opcode == RdbOpcode.KEY_METADATA
+                && version >= VERSION_REDIS_8_6
+                && version != VERSION_VALKEY;
     }
 
     private RdbType type(int code) throws RdbFormatException {

@@ -4,7 +4,7 @@ package dev.dunlin.node.persistence.rdb;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The types of values in RDB versions 1 to 12, and in version 80 of Valkey. A type determines both what a value is and how it is laid out.
+/// The types of values in RDB versions 1 to 14, and in version 80 of Valkey. A type determines both what a value is and how it is laid out.
 public enum RdbType {
     STRING(0),
     LIST(1),
@@ -35,6 +35,12 @@ public enum RdbType {
     /// in a file of any version.
     HASH_METADATA(24),
     HASH_LISTPACK_TIMED(25),
+    /// A stream that ends with its idempotency state, since Redis 8.6.
+    STREAM_4(26),
+    /// Same, and each group ends with the entries that XNACK has released, since Redis 8.8.
+    STREAM_5(27),
+    /// An array of Redis 8.8. It is known only to be refused by name.
+    ARRAY(28),
     /// A hash whose fields may expire, as Valkey 9 writes it. In files of Redis, the code means something else.
     HASH_TIMED_VALKEY(22);
 
@@ -57,6 +63,9 @@ public enum RdbType {
     static @Nullable RdbType ofCode(int code, int version) {
         if (version == RdbReader.VERSION_VALKEY && code >= HASH_TIMED_VALKEY.code) {
             return code == HASH_TIMED_VALKEY.code ? HASH_TIMED_VALKEY : null;
+        }
+        if (code >= STREAM_4.code && version < RdbReader.VERSION_REDIS_8_6) {
+            return null;
         }
         return code >= 0 && code < BY_CODE.length ? BY_CODE[code] : null;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.SortedSetValue;
 import dev.dunlin.node.value.StreamPart;
 import java.io.IOException;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// The value of a key.
 ///
 /// Collections are cursors: an element is read when it is asked for, so a collection of any size takes no more memory than one
-/// element. A cursor is valid until its reader moves to the next record, and so reads and checks the remaining elements.
+/// element. A cursor is valid until its reader moves to the next record, and so reads and checks the remaining elements. A long
+/// element ([Blob#isNative]) is valid only until its cursor moves on.
 ///
 /// Duplicate elements are not detected here, because the code that stores them finds duplicates at no extra cost. The exceptions
 /// are a packed hash and an intset ([Collection#blob]), which may be stored as a whole.
@@ -43,12 +45,12 @@ public sealed interface RdbValue
         boolean next() throws IOException;
 
         /// Adds the current element to a list: field and value of a hash, member and score (8 bytes, IEEE 754, little-endian) of
-        /// a sorted set, or else the element alone. The arrays belong to the caller.
-        void addTo(List<byte[]> elements);
+        /// a sorted set, or else the element alone.
+        void addTo(List<Blob> elements);
 
         /// {@return the whole collection as one blob that passed every check and has no duplicates; null when the file does not
         /// contain it in a form that can be stored as it is}
-        default byte @Nullable [] blob() {
+        default @Nullable Blob blob() {
             return null;
         }
     }
@@ -68,14 +70,12 @@ public sealed interface RdbValue
 
     /// The fields of a hash with their values.
     final class HashPairs implements Collection {
-        private static final byte[] NO_BYTES = {};
-
         private final RdbType type;
         private final Elements elements;
-        private final byte @Nullable [] listpack;
-        private byte[] field = NO_BYTES;
+        private final @Nullable Blob listpack;
+        private Blob field = Blob.EMPTY;
 
-        HashPairs(RdbType type, Elements elements, byte @Nullable [] listpack) {
+        HashPairs(RdbType type, Elements elements, @Nullable Blob listpack) {
             this.type = type;
             this.elements = elements;
             this.listpack = listpack;
@@ -101,18 +101,18 @@ public sealed interface RdbValue
             return elements.next();
         }
 
-        /// {@return the field of the current pair; the array belongs to the caller}
-        public byte[] field() {
+        /// {@return the field of the current pair}
+        public Blob field() {
             return field;
         }
 
-        /// {@return the value of the current pair; the array belongs to the caller}
-        public byte[] value() {
+        /// {@return the value of the current pair}
+        public Blob value() {
             return elements.element();
         }
 
         @Override
-        public void addTo(List<byte[]> elements) {
+        public void addTo(List<Blob> elements) {
             elements.add(field);
             elements.add(value());
         }
@@ -120,7 +120,7 @@ public sealed interface RdbValue
         /// {@return all pairs as one listpack that passed every check and has no duplicate fields; null when the file contains
         /// them in another form, or when the listpack is too long to check for duplicates}
         @Override
-        public byte @Nullable [] blob() {
+        public @Nullable Blob blob() {
             return listpack;
         }
 
@@ -141,8 +141,6 @@ public sealed interface RdbValue
     /// Valkey           count | field | value | i64 time, -1 for none ...
     /// ```
     final class TimedHashPairs implements Collection {
-        private static final byte[] NO_BYTES = {};
-
         private final RdbType type;
         private final RdbDecoder decoder;
 
@@ -154,8 +152,8 @@ public sealed interface RdbValue
 
         private final long count;
         private long left;
-        private byte[] field = NO_BYTES;
-        private byte[] value = NO_BYTES;
+        private Blob field = Blob.EMPTY;
+        private Blob value = Blob.EMPTY;
         private long timeMs;
 
         TimedHashPairs(RdbType type, RdbDecoder decoder) throws IOException {
@@ -176,12 +174,12 @@ public sealed interface RdbValue
                 // Times in a listpack are absolute, and the first time is
                 // only additional information.
                 this.firstMs = 1;
-                this.packed = ListpackElements.of(decoder.readString(), decoder);
+                this.packed = ListpackElements.of(decoder.readBlob(), decoder);
                 if (packed.count() % 3 != 0) {
                     throw decoder.corrupt("elements where fields, values and times are expected");
                 }
                 this.count = packed.count() / 3;
-                if (DuplicateFields.isWorthLooking(count) && hasDuplicates(packed)) {
+                if (DuplicateFields.isWorthLooking(packed, count) && hasDuplicates(packed)) {
                     throw decoder.corrupt("a hash with a field twice");
                 }
             }
@@ -193,7 +191,7 @@ public sealed interface RdbValue
             int start = listpack.cursor;
             boolean twice = false;
             while (listpack.next()) {
-                twice |= !seen.add(ByteBuffer.wrap(listpack.element()));
+                twice |= !seen.add(listpack.element().view());
                 listpack.next();
                 listpack.next();
             }
@@ -217,14 +215,14 @@ public sealed interface RdbValue
             }
             left--;
             if (type == RdbType.HASH_TIMED_VALKEY) {
-                field = decoder.readString();
-                value = decoder.readString();
+                field = decoder.readBlob();
+                value = decoder.readBlob();
                 long time = decoder.input().readLong();
                 setTime(time == -1 ? 0 : time == 0 ? 1 : time);
             } else if (packed == null) {
                 setTime(decoder.readNumber());
-                field = decoder.readString();
-                value = decoder.readString();
+                field = decoder.readBlob();
+                value = decoder.readBlob();
             } else {
                 packed.next();
                 field = packed.element();
@@ -243,13 +241,13 @@ public sealed interface RdbValue
             timeMs = after == 0 ? 0 : Math.max(1, firstMs + after - 1);
         }
 
-        /// {@return the field of the current pair; the array belongs to the caller}
-        public byte[] field() {
+        /// {@return the field of the current pair}
+        public Blob field() {
             return field;
         }
 
-        /// {@return the value of the current pair; the array belongs to the caller}
-        public byte[] value() {
+        /// {@return the value of the current pair}
+        public Blob value() {
             return value;
         }
 
@@ -260,14 +258,15 @@ public sealed interface RdbValue
 
         /// Adds field, value and time (8 bytes, little-endian).
         @Override
-        public void addTo(List<byte[]> to) {
+        public void addTo(List<Blob> to) {
             to.add(field);
             to.add(value);
             to.add(
-                    ByteBuffer.allocate(Long.BYTES)
-                            .order(ByteOrder.LITTLE_ENDIAN)
-                            .putLong(timeMs)
-                            .array());
+                    Blob.of(
+                            ByteBuffer.allocate(Long.BYTES)
+                                    .order(ByteOrder.LITTLE_ENDIAN)
+                                    .putLong(timeMs)
+                                    .array()));
         }
 
         @Override
@@ -303,12 +302,12 @@ public sealed interface RdbValue
         }
 
         @Override
-        public void addTo(List<byte[]> to) {
+        public void addTo(List<Blob> to) {
             to.add(element());
         }
 
-        /// {@return the current element; the array belongs to the caller}
-        public byte[] element() {
+        /// {@return the current element}
+        public Blob element() {
             return elements.element();
         }
 
@@ -323,9 +322,9 @@ public sealed interface RdbValue
         private final RdbType type;
         private final Elements elements;
 
-        private final byte @Nullable [] intset;
+        private final @Nullable Blob intset;
 
-        SetMembers(RdbType type, Elements elements, byte @Nullable [] intset) {
+        SetMembers(RdbType type, Elements elements, @Nullable Blob intset) {
             this.type = type;
             this.elements = elements;
             this.intset = intset;
@@ -347,18 +346,18 @@ public sealed interface RdbValue
         }
 
         @Override
-        public void addTo(List<byte[]> to) {
+        public void addTo(List<Blob> to) {
             to.add(member());
         }
 
-        /// {@return the current member; the array belongs to the caller}
-        public byte[] member() {
+        /// {@return the current member}
+        public Blob member() {
             return elements.element();
         }
 
         /// {@return all members as one intset; null when the file contains them in another form}
         @Override
-        public byte @Nullable [] blob() {
+        public @Nullable Blob blob() {
             return intset;
         }
 
@@ -370,12 +369,10 @@ public sealed interface RdbValue
 
     /// The members of a sorted set with their scores, in the order of the file, which may be any.
     final class ScoredMembers implements Collection, SortedSetValue.Elements {
-        private static final byte[] NO_BYTES = {};
-
         private final RdbType type;
         private final Elements elements;
         private final RdbDecoder decoder;
-        private byte[] member = NO_BYTES;
+        private Blob member = Blob.EMPTY;
         private double score;
 
         ScoredMembers(RdbType type, Elements elements, RdbDecoder decoder) {
@@ -396,13 +393,14 @@ public sealed interface RdbValue
         }
 
         @Override
-        public void addTo(List<byte[]> to) {
+        public void addTo(List<Blob> to) {
             to.add(member);
             to.add(
-                    ByteBuffer.allocate(Double.BYTES)
-                            .order(ByteOrder.LITTLE_ENDIAN)
-                            .putDouble(score)
-                            .array());
+                    Blob.of(
+                            ByteBuffer.allocate(Double.BYTES)
+                                    .order(ByteOrder.LITTLE_ENDIAN)
+                                    .putDouble(score)
+                                    .array()));
         }
 
         @Override
@@ -418,9 +416,9 @@ public sealed interface RdbValue
             return true;
         }
 
-        /// {@return the current member; the array belongs to the caller}
+        /// {@return the current member}
         @Override
-        public byte[] member() {
+        public Blob member() {
             return member;
         }
 
@@ -477,9 +475,7 @@ public sealed interface RdbValue
     }
 
     /// A value of a [dev.dunlin.node.keyspace.SketchType], as an entry keeps it; it was checked.
-    // The array is handed over: nobody else keeps it.
-    @SuppressWarnings("ArrayRecordComponent")
-    record Sketch(byte[] bytes) implements RdbValue {
+    record Sketch(Blob bytes) implements RdbValue {
         @Override
         public RdbType type() {
             return RdbType.MODULE;
@@ -491,9 +487,13 @@ public sealed interface RdbValue
 
     /// A value of a module. It was checked and skipped, because this node cannot store it.
     ///
-    /// @param offset offset of its first byte in the source, after the key
-    /// @param bytes how many bytes it takes there
-    record Opaque(RdbType type, long offset, long bytes) implements RdbValue {
+    /// @param module the name of its type
+    record Opaque(String module) implements RdbValue {
+        @Override
+        public RdbType type() {
+            return RdbType.MODULE;
+        }
+
         @Override
         public void drain() {}
     }

@@ -10,7 +10,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.Locale;
 
-/// Writes an RDB file in slices. Its version is 10, which Redis loads since 7.0.
+/// Writes an RDB file in slices. Its version is 10, which Redis loads since 7.0, unless it has field TTLs.
 ///
 /// Records are written to a buffer. Whenever [#bufferedBytes] is large enough, the caller takes the buffer and continues with a
 /// new one. So a snapshot is written a few entries at a time, the file is never completely in memory, and nothing here blocks.
@@ -30,6 +30,9 @@ import java.util.Locale;
 public final class RdbWriter implements AutoCloseable {
     /// The version that is written.
     public static final int VERSION = 10;
+
+    /// The version of data with [RdbType#HASH_METADATA]. An older server then refuses it by its version, and does not take it for damaged.
+    static final int VERSION_WITH_FIELD_TTLS = 12;
 
     /// What follows the end record of the file.
     public enum Trailer {
@@ -111,14 +114,21 @@ public final class RdbWriter implements AutoCloseable {
 
     /// Writes the first bytes of the file.
     public void header() {
-        header(false);
+        header(VERSION);
     }
 
-    /// Same as [#header()], but the file may be one of Valkey, with [RdbType#HASH_TIMED_VALKEY].
-    public void header(boolean valkey) {
-        out.writeCharSequence(
-                valkey ? RdbReader.MAGIC_VALKEY : String.format(Locale.ROOT, "REDIS%04d", VERSION),
-                ISO_8859_1);
+    /// Same as [#header()], for a file with [RdbType#HASH_METADATA].
+    public void headerWithFieldTtls() {
+        header(VERSION_WITH_FIELD_TTLS);
+    }
+
+    /// Same as [#header()], for a file that may have [RdbType#HASH_TIMED_VALKEY].
+    public void headerOfValkey() {
+        out.writeCharSequence(RdbReader.MAGIC_VALKEY, ISO_8859_1);
+    }
+
+    private void header(int version) {
+        out.writeCharSequence(String.format(Locale.ROOT, "REDIS%04d", version), ISO_8859_1);
     }
 
     /// Writes a fact about the file; names and values are one byte per char.

@@ -4,6 +4,7 @@ package dev.dunlin.node.persistence.rdb;
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.node.keyspace.SketchType;
 import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.BloomFilter;
 import dev.dunlin.node.value.CountMinSketch;
 import dev.dunlin.node.value.CuckooFilter;
@@ -13,6 +14,7 @@ import dev.dunlin.node.value.TopK;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /// Translates a [SketchType]'s value between its form in memory and that in RDB files, where RedisBloom reads and writes it: a
 /// number for the type, then each field behind an opcode, and an opcode for the end.
@@ -64,7 +66,7 @@ public final class SketchRecord {
     }
 
     /// Reads a value whose type has been read, and checks it.
-    static byte[] read(RdbDecoder decoder, SketchType type) throws IOException {
+    static Blob read(RdbDecoder decoder, SketchType type) throws IOException {
         ByteBuf value = Unpooled.buffer();
         value.writeByte(type.code());
         for (SketchType.Part part : type.parts()) {
@@ -77,18 +79,17 @@ public final class SketchRecord {
                 throw decoder.corrupt("room for " + Long.toUnsignedString(unused) + " more");
             }
             for (; times > 0; times--) {
-                read(decoder, part.fields(), value);
+                value = read(decoder, part.fields(), value);
             }
-            decoder.checkedBytes(value.writerIndex() + unused * 8);
+            value = withRoom(decoder, value, unused * 8);
             value.writeZero((int) unused * 8);
         }
         expect(decoder, ModuleData.END);
-        byte[] bytes = new byte[value.readableBytes()];
-        value.readBytes(bytes);
+        Blob bytes = Blob.of(value);
         if (type == SketchType.T_DIGEST) {
-            TDigest.addSingle(bytes);
+            TDigest.addSingle(bytes.view());
         }
-        if (!isValid(type, bytes)) {
+        if (!isValid(type, bytes.view())) {
             throw decoder.corrupt("a " + type.typeName() + " whose fields do not fit together");
         }
         return bytes;
@@ -98,7 +99,7 @@ public final class SketchRecord {
         return value.getLongLE(1 + 8 * number);
     }
 
-    private static boolean isValid(SketchType type, byte[] value) {
+    private static boolean isValid(SketchType type, ByteBuffer value) {
         return switch (type) {
             case BLOOM_FILTER -> BloomFilter.isValid(value);
             case COUNT_MIN_SKETCH -> CountMinSketch.isValid(value);
@@ -108,20 +109,40 @@ public final class SketchRecord {
         };
     }
 
-    private static void read(RdbDecoder decoder, String fields, ByteBuf value) throws IOException {
+    /// {@return the value with the fields appended, which may have moved to another buffer}
+    private static ByteBuf read(RdbDecoder decoder, String fields, ByteBuf before)
+            throws IOException {
+        ByteBuf value = before;
         for (int i = 0; i < fields.length(); i++) {
             int opcode = opcode(fields.charAt(i));
             expect(decoder, opcode);
+            value = withRoom(decoder, value, Long.BYTES);
             switch (opcode) {
                 case ModuleData.DOUBLE -> value.writeLongLE(decoder.input().readLong());
-                case ModuleData.STRING -> {
-                    byte[] string = decoder.readString();
-                    decoder.checkedBytes((long) value.writerIndex() + string.length);
-                    value.writeLongLE(string.length).writeBytes(string);
-                }
+                case ModuleData.STRING -> value = readString(decoder, value);
                 default -> value.writeLongLE(decoder.readNumber());
             }
         }
+        return value;
+    }
+
+    private static ByteBuf readString(RdbDecoder decoder, ByteBuf value) throws IOException {
+        RdbValue string = decoder.readStringValue();
+        if (string instanceof LongString pieces) {
+            ByteBuf longer = withRoom(decoder, value.writeLongLE(pieces.bytes()), pieces.bytes());
+            pieces.appendTo(longer);
+            return longer;
+        }
+        byte[] bytes = ((RdbValue.StringBytes) string).bytes();
+        return withRoom(decoder, value.writeLongLE(bytes.length), bytes.length).writeBytes(bytes);
+    }
+
+    private static ByteBuf withRoom(RdbDecoder decoder, ByteBuf value, long more)
+            throws RdbFormatException {
+        if (decoder.checkedBytes(value.writerIndex() + more) > SketchValue.BYTES_MAX) {
+            throw decoder.unsupported(Unsupported.LONG_SKETCH);
+        }
+        return decoder.memory().growString(value, more);
     }
 
     private static void expect(RdbDecoder decoder, int opcode) throws IOException {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.StreamPart;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ public final class StreamEntries {
     @FunctionalInterface
     public interface Visitor<E extends Exception> {
         /// @param words field, value, field, value...
-        void entry(long ms, long seq, List<byte[]> words) throws E;
+        void entry(long ms, long seq, List<Blob> words) throws E;
     }
 
     private StreamEntries() {}
@@ -22,14 +23,14 @@ public final class StreamEntries {
     /// Passes all entries of a node that are not deleted to the visitor, in order. The node must have passed [StreamNodeCheck].
     public static <E extends Exception> void each(StreamPart.Node node, Visitor<E> visitor)
             throws RdbFormatException, E {
-        byte[] listpack = node.listpack();
-        var decoder = new RdbDecoder(new RdbInput(listpack, 0, listpack.length), RdbLimits.DEFAULT);
+        Blob listpack = node.listpack();
+        var decoder = new RdbDecoder(new RdbInput(new byte[0], 0, 0), RdbLimits.DEFAULT);
         ListpackElements elements = ListpackElements.of(listpack, decoder);
         long left = elements.count();
         number(elements);
         number(elements);
         long masterFields = number(elements);
-        List<byte[]> master = new ArrayList<>();
+        List<Blob> master = new ArrayList<>();
         for (long i = 0; i < masterFields; i++) {
             elements.next();
             master.add(elements.element());
@@ -40,9 +41,9 @@ public final class StreamEntries {
             long flags = number(elements);
             long ms = node.ms() + number(elements);
             long seq = node.seq() + number(elements);
-            List<byte[]> words = new ArrayList<>();
+            List<Blob> words = new ArrayList<>();
             if ((flags & SAME_FIELDS_FLAG) != 0) {
-                for (byte[] field : master) {
+                for (Blob field : master) {
                     elements.next();
                     words.add(field);
                     words.add(elements.element());

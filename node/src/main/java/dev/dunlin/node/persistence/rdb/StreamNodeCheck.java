@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
+import dev.dunlin.node.value.Blob;
+
 /// Checks whether a listpack is a valid node of a stream, so that code which reads the node later does not have to. For the
 /// layout see [dev.dunlin.node.value.StreamListpack].
 final class StreamNodeCheck {
@@ -14,7 +16,7 @@ final class StreamNodeCheck {
     }
 
     /// {@return how many entries of the node are not deleted}
-    long liveEntries(byte[] listpack) throws RdbFormatException {
+    long liveEntries(Blob listpack) throws RdbFormatException {
         ListpackElements elements = ListpackElements.of(listpack, decoder);
         long left = elements.count();
         if (left == 0) {

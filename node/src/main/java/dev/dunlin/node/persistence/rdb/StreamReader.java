@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.StreamPart;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.HashSet;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a stream part by part, with the same checks as Redis's own loader. Each entry of a node is checked as well.
@@ -45,15 +45,14 @@ final class StreamReader {
 
     private byte[] group = {};
     private byte[] consumer = {};
-    private final Set<ByteBuffer> groups = new HashSet<>();
-    private final Set<ByteBuffer> consumers = new HashSet<>();
-
-    /// Pending deliveries of the group that no consumer has claimed yet.
-    private final Set<ByteBuffer> unowned = new HashSet<>();
+    private boolean hasGroup;
+    private boolean hasConsumer;
+    private final PendingIds pendingIds;
 
     StreamReader(RdbDecoder decoder, RdbType type) {
         this.decoder = decoder;
         this.type = type;
+        this.pendingIds = new PendingIds(decoder);
     }
 
     RdbType type() {
@@ -95,6 +94,7 @@ final class StreamReader {
                     phase = Phase.PENDING;
                     return group();
                 }
+                skipIdempotencyState();
                 phase = Phase.END;
             }
             case PENDING -> {
@@ -102,7 +102,7 @@ final class StreamReader {
                     return pending();
                 }
                 consumersLeft = decoder.readCount("consumers", 1);
-                consumers.clear();
+                hasConsumer = false;
                 phase = Phase.CONSUMERS;
             }
             case CONSUMERS -> {
@@ -111,7 +111,8 @@ final class StreamReader {
                     phase = Phase.OWNED;
                     return consumer();
                 }
-                if (!unowned.isEmpty()) {
+                skipReleasedEntries();
+                if (!pendingIds.allHaveOwners()) {
                     throw decoder.corrupt("stream: a pending entry without a consumer");
                 }
                 phase = Phase.GROUPS;
@@ -143,7 +144,7 @@ final class StreamReader {
         hasNode = true;
         lastNodeMs = ms;
         lastNodeSeq = seq;
-        byte[] listpack = decoder.readString();
+        Blob listpack = decoder.readBlob();
         entries += new StreamNodeCheck(decoder).liveEntries(listpack);
         return new StreamPart.Node(ms, seq, listpack);
     }
@@ -180,14 +181,14 @@ final class StreamReader {
     }
 
     private StreamPart group() throws IOException {
-        group = decoder.readString();
-        addOnce(groups, group, "stream: a consumer group twice");
+        group = nameAfter(hasGroup ? group : null, "stream: a consumer group twice");
+        hasGroup = true;
         long lastMs = decoder.readNumber();
         long lastSeq = decoder.readNumber();
         boolean complete = type != RdbType.STREAM;
         long entriesRead = complete ? decoder.readNumber() : UNKNOWN;
         pendingLeft = decoder.readCount("pending entries", ID_BYTES);
-        unowned.clear();
+        pendingIds.clear();
         return new StreamPart.Group(group, lastMs, lastSeq, complete, entriesRead);
     }
 
@@ -199,7 +200,7 @@ final class StreamReader {
         long[] deliveries = new long[count];
         for (int i = 0; i < count; i++) {
             byte[] id = decoder.input().readBytes(ID_BYTES);
-            addOnce(unowned, id, "stream: a pending entry twice in its group");
+            pendingIds.add(ms(id), seq(id));
             ids[2 * i] = ms(id);
             ids[2 * i + 1] = seq(id);
             deliveredMs[i] = decoder.input().readLong();
@@ -209,10 +210,11 @@ final class StreamReader {
     }
 
     private StreamPart consumer() throws IOException {
-        consumer = decoder.readString();
-        addOnce(consumers, consumer, "stream: a consumer twice");
+        consumer = nameAfter(hasConsumer ? consumer : null, "stream: a consumer twice");
+        hasConsumer = true;
         long seenMs = decoder.input().readLong();
-        long activeMs = type == RdbType.STREAM_3 ? decoder.input().readLong() : seenMs;
+        long activeMs =
+                type.code() >= RdbType.STREAM_3.code() ? decoder.input().readLong() : seenMs;
         ownedLeft = decoder.readCount("pending entries", ID_BYTES);
         return new StreamPart.Consumer(group, consumer, seenMs, activeMs);
     }
@@ -223,9 +225,9 @@ final class StreamReader {
         long[] ids = new long[2 * count];
         for (int i = 0; i < count; i++) {
             byte[] id = decoder.input().readBytes(ID_BYTES);
-            // Each entry belongs to one consumer. Removing it here finds both an entry that is
+            // Each entry belongs to one consumer. This finds both an entry that is
             // claimed twice and one that the group does not have.
-            if (!unowned.remove(ByteBuffer.wrap(id))) {
+            if (!pendingIds.own(ms(id), seq(id))) {
                 throw decoder.corrupt(
                         "stream: a consumer's pending entry that its group does not have");
             }
@@ -243,10 +245,50 @@ final class StreamReader {
         return ByteBuffer.wrap(id).getLong(Long.BYTES);
     }
 
-    private void addOnce(Set<ByteBuffer> seen, byte[] name, String otherwise)
-            throws RdbFormatException {
-        if (!seen.add(ByteBuffer.wrap(Arrays.copyOf(name, name.length)))) {
-            throw decoder.corrupt(otherwise);
+    /// Servers write names in order, so a duplicate follows its twin. Others are found when they are stored.
+    private byte[] nameAfter(byte @Nullable [] previous, String ifEqual) throws IOException {
+        byte[] name = decoder.readString();
+        if (Arrays.equals(name, previous)) {
+            throw decoder.corrupt(ifEqual);
         }
+        return name;
+    }
+
+    /// Reads how many entries of a group XNACK has released. Their ids would follow.
+    private void skipReleasedEntries() throws IOException {
+        if (type == RdbType.STREAM_5 && readUncopied() != 0) {
+            throw decoder.unsupported(Unsupported.RELEASED_ENTRIES);
+        }
+    }
+
+    /// Every stream has this section. Without remembered ids it holds only settings and counters of a command that Dunlin refuses.
+    ///
+    /// ```
+    /// duration | ids kept at most | producers | for each: name, ids, ... | ids ever added | duplicates ever seen
+    /// ```
+    private void skipIdempotencyState() throws IOException {
+        if (type.code() < RdbType.STREAM_4.code()) {
+            return;
+        }
+        ByteBuf payload = decoder.input().copyTo(null);
+        decoder.readNumber();
+        decoder.readNumber();
+        for (long left = decoder.readCount("producers", 2); left > 0; left--) {
+            decoder.readStringValue().drain();
+            if (decoder.readNumber() != 0) {
+                throw decoder.unsupported(Unsupported.IDEMPOTENT_IDS);
+            }
+        }
+        decoder.readNumber();
+        decoder.readNumber();
+        decoder.input().copyTo(payload);
+    }
+
+    /// {@return a number that is left out of the payload that [RdbReader] may be keeping}
+    private long readUncopied() throws IOException {
+        ByteBuf payload = decoder.input().copyTo(null);
+        long number = decoder.readNumber();
+        decoder.input().copyTo(payload);
+        return number;
     }
 }

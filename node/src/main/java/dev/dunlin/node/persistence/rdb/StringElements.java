@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
+import dev.dunlin.node.value.Blob;
 import java.io.IOException;
 
 /// Elements that the file contains as separate strings, one after the other.
 final class StringElements implements Elements {
-    private static final byte[] NO_BYTES = {};
-
     private final RdbDecoder decoder;
     private final long count;
     private long left;
-    private byte[] element = NO_BYTES;
+    private Blob element = Blob.EMPTY;
 
     StringElements(RdbDecoder decoder, long count) {
         this.decoder = decoder;
@@ -29,12 +28,12 @@ final class StringElements implements Elements {
             return false;
         }
         left--;
-        element = decoder.readString();
+        element = decoder.readBlob();
         return true;
     }
 
     @Override
-    public byte[] element() {
+    public Blob element() {
         return element;
     }
 }

@@ -3,10 +3,9 @@ package dev.dunlin.node.persistence.rdb;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.StreamPart;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,12 +20,12 @@ public final class ValueCommands {
     private static final int ITEMS = 64;
 
     /// A command of this size gets no further items.
-    private static final int COMMAND_BYTES = 1 << 20;
+    private static final int COMMAND_BYTES = Blob.LONG_BYTES;
 
-    /// Receives the commands, and may keep or change them.
+    /// Receives the commands. Long words are valid only during the call.
     @FunctionalInterface
     public interface Sink {
-        void accept(List<byte[]> command) throws IOException;
+        void accept(List<Blob> command) throws IOException;
     }
 
     private final Sink sink;
@@ -41,7 +40,7 @@ public final class ValueCommands {
 
     /// Any collection but a vector set, which has no such commands.
     public void collection(byte[] key, RdbValue.Collection from) throws IOException {
-        List<byte[]> items = new ArrayList<>();
+        List<Blob> items = new ArrayList<>();
         boolean more = true;
         while (more) {
             items.clear();
@@ -51,7 +50,7 @@ public final class ValueCommands {
                 int first = items.size();
                 from.addTo(items);
                 for (int i = first; i < items.size(); i++) {
-                    bytes += items.get(i).length;
+                    bytes += items.get(i).bytes();
                 }
                 count++;
             }
@@ -61,7 +60,7 @@ public final class ValueCommands {
         }
     }
 
-    private void piece(byte[] key, RdbType type, List<byte[]> items) throws IOException {
+    private void piece(byte[] key, RdbType type, List<Blob> items) throws IOException {
         switch (type) {
             case HASH, HASH_ZIPMAP, HASH_ZIPLIST, HASH_LISTPACK -> command("HMSET", key, items);
             case HASH_METADATA,
@@ -76,7 +75,7 @@ public final class ValueCommands {
             case SORTED_SET, SORTED_SET_2, SORTED_SET_ZIPLIST, SORTED_SET_LISTPACK -> {
                 List<Object> words = new ArrayList<>();
                 for (int i = 0; i < items.size(); i += 2) {
-                    words.add(score(littleEndian(items.get(i + 1)).getDouble()));
+                    words.add(score(items.get(i + 1).view().getDouble()));
                     words.add(items.get(i));
                 }
                 command("ZADD", key, words);
@@ -85,23 +84,19 @@ public final class ValueCommands {
         }
     }
 
-    private void timedPairs(byte[] key, List<byte[]> items) throws IOException {
-        List<byte[]> pairs = new ArrayList<>();
+    private void timedPairs(byte[] key, List<Blob> items) throws IOException {
+        List<Blob> pairs = new ArrayList<>();
         for (int i = 0; i < items.size(); i += 3) {
             pairs.add(items.get(i));
             pairs.add(items.get(i + 1));
         }
         command("HMSET", key, pairs);
         for (int i = 0; i < items.size(); i += 3) {
-            long timeMs = littleEndian(items.get(i + 2)).getLong();
+            long timeMs = items.get(i + 2).view().getLong();
             if (timeMs != 0) {
                 command("HPEXPIREAT", key, timeMs, "FIELDS", 1, items.get(i));
             }
         }
-    }
-
-    private static ByteBuffer littleEndian(byte[] bytes) {
-        return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     private static String score(double score) {
@@ -206,23 +201,37 @@ public final class ValueCommands {
 
     /// Passes on a command, made of [#words].
     public void command(Object... words) throws IOException {
-        sink.accept(words(words));
+        sink.accept(blobs(words));
     }
 
     /// {@return the words of a command} They are given as texts of one char per byte, numbers, bytes, or lists of those.
     public static List<byte[]> words(Object... words) {
-        List<byte[]> arguments = new ArrayList<>();
+        return arrays(blobs(words));
+    }
+
+    /// {@return a command on the Java heap, which the caller may keep or change}
+    public static List<byte[]> arrays(List<Blob> command) {
+        List<byte[]> arrays = new ArrayList<>(command.size());
+        for (Blob word : command) {
+            arrays.add(word.array());
+        }
+        return arrays;
+    }
+
+    private static List<Blob> blobs(Object[] words) {
+        List<Blob> arguments = new ArrayList<>();
         for (Object word : words) {
             add(arguments, word);
         }
         return arguments;
     }
 
-    private static void add(List<byte[]> arguments, @Nullable Object word) {
+    private static void add(List<Blob> arguments, @Nullable Object word) {
         switch (word) {
-            case byte[] bytes -> arguments.add(bytes);
+            case Blob blob -> arguments.add(blob);
+            case byte[] bytes -> arguments.add(Blob.of(bytes));
             case List<?> list -> list.forEach(each -> add(arguments, each));
-            case null, default -> arguments.add(String.valueOf(word).getBytes(ISO_8859_1));
+            case null, default -> arguments.add(Blob.of(String.valueOf(word).getBytes(ISO_8859_1)));
         }
     }
 }

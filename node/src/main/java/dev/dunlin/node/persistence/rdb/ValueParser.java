@@ -2,6 +2,7 @@
 package dev.dunlin.node.persistence.rdb;
 
 import dev.dunlin.node.keyspace.SketchType;
+import dev.dunlin.node.value.Blob;
 import java.io.IOException;
 
 /// Starts to read a value of any type: checks what can be checked at once, and leaves the rest to the cursor.
@@ -17,15 +18,14 @@ final class ValueParser {
         return switch (type) {
             case STRING -> new RdbValue.StringBytes(decoder.readString());
             case HASH -> new RdbValue.HashPairs(type, strings(2), null);
-            case HASH_ZIPMAP -> packedHash(type, ZipmapElements.of(decoder.readString(), decoder));
-            case HASH_ZIPLIST ->
-                    packedHash(type, ZiplistElements.of(decoder.readString(), decoder));
+            case HASH_ZIPMAP -> packedHash(type, ZipmapElements.of(decoder.readBlob(), decoder));
+            case HASH_ZIPLIST -> packedHash(type, ZiplistElements.of(decoder.readBlob(), decoder));
             case HASH_LISTPACK ->
-                    packedHash(type, ListpackElements.of(decoder.readString(), decoder));
+                    packedHash(type, ListpackElements.of(decoder.readBlob(), decoder));
             case LIST -> new RdbValue.ListElements(type, strings(1));
             case LIST_ZIPLIST ->
                     new RdbValue.ListElements(
-                            type, ZiplistElements.of(decoder.readString(), decoder));
+                            type, ZiplistElements.of(decoder.readBlob(), decoder));
             case LIST_QUICKLIST ->
                     new RdbValue.ListElements(
                             type,
@@ -38,12 +38,12 @@ final class ValueParser {
                                     decoder, decoder.readCount("list nodes", 2), true));
             case SET -> new RdbValue.SetMembers(type, strings(1), null);
             case SET_INTSET -> {
-                byte[] blob = decoder.readString();
+                Blob blob = decoder.readBlob();
                 yield new RdbValue.SetMembers(type, IntsetElements.of(blob, decoder), blob);
             }
             case SET_LISTPACK ->
                     new RdbValue.SetMembers(
-                            type, ListpackElements.of(decoder.readString(), decoder), null);
+                            type, ListpackElements.of(decoder.readBlob(), decoder), null);
             case SORTED_SET ->
                     new RdbValue.ScoredMembers(
                             type,
@@ -56,23 +56,20 @@ final class ValueParser {
                             decoder);
             case SORTED_SET_ZIPLIST ->
                     new RdbValue.ScoredMembers(
-                            type,
-                            pairs(ZiplistElements.of(decoder.readString(), decoder)),
-                            decoder);
+                            type, pairs(ZiplistElements.of(decoder.readBlob(), decoder)), decoder);
             case SORTED_SET_LISTPACK ->
                     new RdbValue.ScoredMembers(
-                            type,
-                            pairs(ListpackElements.of(decoder.readString(), decoder)),
-                            decoder);
+                            type, pairs(ListpackElements.of(decoder.readBlob(), decoder)), decoder);
             case HASH_METADATA,
                     HASH_METADATA_PRE_GA,
                     HASH_LISTPACK_TIMED,
                     HASH_LISTPACK_TIMED_PRE_GA,
                     HASH_TIMED_VALKEY ->
                     new RdbValue.TimedHashPairs(type, decoder);
-            case STREAM, STREAM_2, STREAM_3 ->
+            case STREAM, STREAM_2, STREAM_3, STREAM_4, STREAM_5 ->
                     new RdbValue.StreamParts(new StreamReader(decoder, type));
             case MODULE -> module();
+            case ARRAY -> throw decoder.unsupported(Unsupported.ARRAY);
         };
     }
 
@@ -101,7 +98,7 @@ final class ValueParser {
 
     private RdbValue packedHash(RdbType type, PackedElements elements) throws IOException {
         PackedElements pairs = pairs(elements);
-        boolean checked = DuplicateFields.isWorthLooking(pairs.count());
+        boolean checked = DuplicateFields.isWorthLooking(pairs, pairs.count());
         if (checked && DuplicateFields.any(pairs)) {
             throw decoder.corrupt("a hash with a field twice");
         }
@@ -127,6 +124,6 @@ final class ValueParser {
             return new RdbValue.Sketch(SketchRecord.read(decoder, sketch));
         }
         ModuleData.skipValue(decoder);
-        return new RdbValue.Opaque(RdbType.MODULE, offset, decoder.input().offset() - offset);
+        return new RdbValue.Opaque(ModuleData.name(id));
     }
 }

@@ -2,9 +2,11 @@
 package dev.dunlin.node.persistence.rdb;
 
 import dev.dunlin.node.keyspace.VectorLayout;
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.VectorMath;
 import dev.dunlin.node.value.VectorSetBuilder;
 import dev.dunlin.node.value.VectorSetValue;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -17,8 +19,6 @@ import java.util.List;
 public final class VectorElements implements RdbValue.Collection {
     private static final int TOP_MAX = 16;
     private static final int ROOM_MAX = 4 * VectorSetValue.LINKS_MAX;
-    private static final byte[] NO_BYTES = {};
-
     private final RdbDecoder decoder;
     private final long start;
     private final int dimension;
@@ -30,9 +30,9 @@ public final class VectorElements implements RdbValue.Collection {
     private final int vectorBytes;
 
     private long left;
-    private byte[] name = NO_BYTES;
-    private byte[] attribute = NO_BYTES;
-    private byte[] body = NO_BYTES;
+    private Blob name = Blob.EMPTY;
+    private Blob attribute = Blob.EMPTY;
+    private Blob body = Blob.EMPTY;
 
     /// @param start offset of the value in the source, behind its type and key
     VectorElements(RdbDecoder decoder, long start) throws IOException {
@@ -61,9 +61,9 @@ public final class VectorElements implements RdbValue.Collection {
     private int matrix() throws IOException {
         int input = small("input dimension", 1, VectorSetValue.DIMENSION_MAX);
         expect(ModuleData.STRING);
-        byte[] matrix = decoder.readString();
-        check(matrix.length == 4L * dimension * input, "a matrix's length");
-        ByteBuffer weights = ByteBuffer.wrap(matrix).order(ByteOrder.LITTLE_ENDIAN);
+        Blob matrix = decoder.readBlob();
+        check(matrix.bytes() == 4L * dimension * input, "a matrix's length");
+        ByteBuffer weights = matrix.view();
         float scale = VectorMath.reductionScale(input);
         for (int i = 0; i < dimension; i++) {
             for (int j = 0; j < input; j++) {
@@ -75,10 +75,10 @@ public final class VectorElements implements RdbValue.Collection {
         return input;
     }
 
-    /// Reads the rest, and returns the whole value as a DUMP payload.
+    /// Reads the rest, and returns the whole value as a DUMP payload, which the caller must release.
     ///
     /// @param file where the value comes from
-    public byte[] payload(Path file) throws IOException {
+    public ByteBuf payload(Path file) throws IOException {
         drain();
         return DumpPayload.of(file, type(), start, decoder.input().offset() - start);
     }
@@ -94,10 +94,10 @@ public final class VectorElements implements RdbValue.Collection {
             return false;
         }
         expect(ModuleData.STRING);
-        name = decoder.readString();
+        name = decoder.readBlob();
         if (withAttributes) {
             expect(ModuleData.STRING);
-            attribute = decoder.readString();
+            attribute = decoder.readBlob();
         }
         expect(ModuleData.STRING);
         byte[] vector = decoder.readString();
@@ -146,11 +146,11 @@ public final class VectorElements implements RdbValue.Collection {
         }
         check(numbers == 0, "an element's length");
         made.putLong(measures, number());
-        body = made.array();
+        body = Blob.of(made.array());
     }
 
     @Override
-    public void addTo(List<byte[]> elements) {
+    public void addTo(List<Blob> elements) {
         elements.add(name);
         elements.add(attribute);
         elements.add(body);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
+import dev.dunlin.node.value.Blob;
+
 /// The elements of a ziplist, in which Redis before 7.0 packed small collections.
 ///
 /// ```
@@ -19,13 +21,13 @@ final class ZiplistElements extends PackedElements {
     /// Size of encoding and data of the element that was read last.
     private long bodyBytes;
 
-    private ZiplistElements(byte[] blob) {
+    private ZiplistElements(Blob blob) {
         super(blob);
         cursor = HEADER_BYTES;
     }
 
     /// {@return the elements of a blob, after checking each of them}
-    static ZiplistElements of(byte[] blob, RdbDecoder decoder) throws RdbFormatException {
+    static ZiplistElements of(Blob blob, RdbDecoder decoder) throws RdbFormatException {
         var elements = new ZiplistElements(blob);
         elements.check(decoder);
         return elements;
@@ -93,14 +95,14 @@ final class ZiplistElements extends PackedElements {
                     case 0xd0 -> i32(index + 1);
                     case 0xe0 -> i64(index + 1);
                     case 0xf0 -> i24(index + 1);
-                    case 0xfe -> blob[index + 1];
+                    case 0xfe -> (byte) u8(index + 1);
                     default -> (lead & 0x0f) - 1;
                 });
     }
 
     private void check(RdbDecoder decoder) throws RdbFormatException {
-        int end = blob.length - 1;
-        if (end < HEADER_BYTES || u32(0) != blob.length || u8(end) != END) {
+        int end = blob().bytes() - 1;
+        if (end < HEADER_BYTES || u32(0) != blob().bytes() || u8(end) != END) {
             throw decoder.corrupt("ziplist: wrong size or no end mark");
         }
         int index = HEADER_BYTES;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
+import dev.dunlin.node.value.Blob;
+
 /// The fields and values of a zipmap, alternating. Redis up to 2.4 packed small hashes in zipmaps.
 ///
 /// ```
@@ -15,13 +17,13 @@ final class ZipmapElements extends PackedElements {
 
     private boolean atValue;
 
-    private ZipmapElements(byte[] blob) {
+    private ZipmapElements(Blob blob) {
         super(blob);
         cursor = 1;
     }
 
     /// {@return the elements of a blob, after checking each of them}
-    static ZipmapElements of(byte[] blob, RdbDecoder decoder) throws RdbFormatException {
+    static ZipmapElements of(Blob blob, RdbDecoder decoder) throws RdbFormatException {
         var elements = new ZipmapElements(blob);
         elements.check(decoder);
         return elements;
@@ -55,7 +57,7 @@ final class ZipmapElements extends PackedElements {
     }
 
     private void check(RdbDecoder decoder) throws RdbFormatException {
-        int end = blob.length - 1;
+        int end = blob().bytes() - 1;
         if (end < 1 || u8(end) != END) {
             throw decoder.corrupt("zipmap: no end mark");
         }

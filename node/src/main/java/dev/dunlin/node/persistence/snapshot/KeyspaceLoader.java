@@ -16,8 +16,10 @@ import dev.dunlin.node.persistence.rdb.LoadStep;
 import dev.dunlin.node.persistence.rdb.RdbRecord;
 import dev.dunlin.node.persistence.rdb.RdbType;
 import dev.dunlin.node.persistence.rdb.StringRun;
+import dev.dunlin.node.persistence.rdb.Unsupported;
 import dev.dunlin.node.replication.ReplicationId;
 import dev.dunlin.node.replication.SnapshotCut;
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.HashValue;
 import dev.dunlin.node.value.OpenValue;
 import dev.dunlin.node.value.Pack;
@@ -25,18 +27,20 @@ import dev.dunlin.node.value.SetValue;
 import dev.dunlin.node.value.SortedSetValue;
 import dev.dunlin.node.value.StreamPart;
 import dev.dunlin.node.value.Values;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Adds the content of an RDB file to the keyspace, batch by batch.
 ///
 /// Thread: owned by the node's loop.
 public final class KeyspaceLoader {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyspaceLoader.class);
+
     /// Loads expired keys too, because the commands of a primary or of an append-only file say when they are deleted.
     public static final long KEEP_EXPIRED = Long.MIN_VALUE;
 
@@ -164,14 +168,17 @@ public final class KeyspaceLoader {
             }
             case LoadStep.SizeHint(int db, long expected, long _) ->
                     keyspace.database(db).expect(expected);
-            case LoadStep.ModuleDataSkipped _ -> {}
+            case LoadStep.ModuleDataSkipped(String module) ->
+                    LOG.warn(
+                            "module data outside the keys, such as a search index, is not loaded module={}",
+                            module);
             case LoadStep.PutStrings(StringRun run) -> strings.load(run);
             case LoadStep.PutString(LoadStep.Key key, byte[] value) ->
-                    put(key, ValueKind.STRING, value);
-            case LoadStep.PutPacked(LoadStep.Key key, RdbType type, byte[] blob) -> {
+                    put(key, ValueKind.STRING, Blob.of(value));
+            case LoadStep.PutPacked(LoadStep.Key key, RdbType type, Blob blob) -> {
                 switch (type) {
-                    case SET_INTSET -> putIntset(key, blob);
-                    case HASH_LISTPACK -> putHash(key, blob);
+                    case SET_INTSET -> putIntset(key, blob.array());
+                    case HASH_LISTPACK -> putHash(key, blob.array());
                     case MODULE -> put(key, ValueKind.SKETCH, blob);
                     default -> throw Invariant.broken("type " + type);
                 }
@@ -183,9 +190,9 @@ public final class KeyspaceLoader {
                             key,
                             first,
                             values.streams(),
-                            stream -> values.streamBuilder().add(stream, part));
-            case LoadStep.Unsupported(LoadStep.Key _, var type) -> {
-                return "a value of type " + type + " is not supported yet";
+                            stream -> duplicate |= !values.streamBuilder().add(stream, part));
+            case LoadStep.ModuleValue(LoadStep.Key key, String module) -> {
+                return Unsupported.module(module).message(key.name());
             }
         }
         return null;
@@ -214,8 +221,8 @@ public final class KeyspaceLoader {
         }
     }
 
-    private void put(LoadStep.Key key, int kind, byte[] value) {
-        put(key, kind, value.length, target -> Memory.copyIn(value, 0, target, value.length));
+    private void put(LoadStep.Key key, int kind, Blob value) {
+        put(key, kind, value.bytes(), value::copyTo);
     }
 
     /// @param writer writes the value to the address that it is given
@@ -273,7 +280,7 @@ public final class KeyspaceLoader {
 
     private void put(LoadStep.PutElements step) {
         LoadStep.Key key = step.key();
-        List<byte[]> elements = step.elements();
+        List<Blob> elements = step.elements();
         boolean first = step.first();
         switch (step.type()) {
             case HASH, HASH_ZIPMAP, HASH_ZIPLIST, HASH_LISTPACK ->
@@ -322,39 +329,37 @@ public final class KeyspaceLoader {
                                                 hash)));
     }
 
-    private void addMembers(SetValue set, List<byte[]> elements) {
-        for (byte[] member : elements) {
+    private void addMembers(SetValue set, List<Blob> elements) {
+        for (Blob member : elements) {
             duplicate |= !set.add(member);
         }
     }
 
-    private void addPairs(HashValue hash, List<byte[]> pairs) {
+    private void addPairs(HashValue hash, List<Blob> pairs) {
         for (int i = 0; i < pairs.size(); i += 2) {
             duplicate |= !hash.put(pairs.get(i), pairs.get(i + 1));
         }
     }
 
-    private void addScored(SortedSetValue set, List<byte[]> elements) {
+    private void addScored(SortedSetValue set, List<Blob> elements) {
         int longest = 0;
         for (int i = 0; i < elements.size(); i += 2) {
-            longest = Math.max(longest, elements.get(i).length);
+            longest = Math.max(longest, elements.get(i).bytes());
         }
         set.expect(elements.size() / 2, longest);
         for (int i = 0; i < elements.size(); i += 2) {
-            double score =
-                    ByteBuffer.wrap(elements.get(i + 1)).order(ByteOrder.LITTLE_ENDIAN).getDouble();
+            double score = elements.get(i + 1).view().getDouble();
             duplicate |= !set.put(elements.get(i), score);
         }
     }
 
     /// Expired fields are loaded too. A primary deletes them later, and logs that for its replicas.
-    private void addTimedPairs(HashValue hash, List<byte[]> elements) {
+    private void addTimedPairs(HashValue hash, List<Blob> elements) {
         for (int i = 0; i < elements.size(); i += 3) {
             duplicate |= !hash.put(elements.get(i), elements.get(i + 1));
-            long timeMs =
-                    ByteBuffer.wrap(elements.get(i + 2)).order(ByteOrder.LITTLE_ENDIAN).getLong();
+            long timeMs = elements.get(i + 2).view().getLong();
             if (timeMs != HashValue.NO_TIME) {
-                hash.expire(elements.get(i), timeMs);
+                hash.expireIfPresent(elements.get(i), timeMs);
             }
         }
     }

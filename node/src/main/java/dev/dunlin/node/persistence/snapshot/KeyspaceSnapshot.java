@@ -129,7 +129,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
             Runnable released,
             long heldBytesMax) {
         var snapshot = new KeyspaceSnapshot(keyspace, form, released, heldBytesMax);
-        snapshot.file.header(form, nowMs, keyspace.usedBytes(), keyspace.moving());
+        snapshot.file.header(form, nowMs, keyspace);
         snapshot.sizes();
         keyspace.beginSnapshot(snapshot);
         return snapshot;

@@ -2,6 +2,7 @@
 package dev.dunlin.node.persistence.snapshot;
 
 import dev.dunlin.node.config.Version;
+import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.MovingSlots;
 import dev.dunlin.node.persistence.rdb.RdbEncoder;
 import dev.dunlin.node.persistence.rdb.RdbWriter;
@@ -40,13 +41,20 @@ final class SnapshotFile implements AutoCloseable {
         this.values = writer.values();
     }
 
-    void header(SnapshotForm form, long nowMs, long usedBytes, MovingSlots moving) {
+    void header(SnapshotForm form, long nowMs, Keyspace keyspace) {
+        MovingSlots moving = keyspace.moving();
         SnapshotCut cut = form.cut();
-        writer.header(form.format() == DataFormat.VALKEY);
+        if (form.format() == DataFormat.VALKEY) {
+            writer.headerOfValkey();
+        } else if (form.format() == DataFormat.REDIS && keyspace.hasFieldTtls()) {
+            writer.headerWithFieldTtls();
+        } else {
+            writer.header();
+        }
         writer.aux("redis-ver", Version.REDIS);
         writer.aux("redis-bits", 64);
         writer.aux("ctime", nowMs / 1000);
-        writer.aux("used-mem", usedBytes);
+        writer.aux("used-mem", keyspace.usedBytes());
         if (cut != null) {
             writer.aux("repl-stream-db", cut.streamDb());
             writer.aux("repl-id", cut.id().toString());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.node.testkit.Seeds;
+import dev.dunlin.node.value.Blob;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -48,11 +49,11 @@ class LoadBatchesTest {
                     case LoadStep.PutStrings(StringRun run) -> entries.addAll(strings(run));
                     case LoadStep.PutString(var key, byte[] value) ->
                             entries.add(head(key) + "string " + hex(value));
-                    case LoadStep.PutPacked(var key, RdbType type, byte[] _)
+                    case LoadStep.PutPacked(var key, RdbType type, Blob _)
                             when type == RdbType.SET_INTSET ->
                             entries.add(head(key) + type);
-                    case LoadStep.PutPacked(var key, RdbType type, byte[] listpack) -> {
-                        var input = new RdbInput(listpack, 0, 0);
+                    case LoadStep.PutPacked(var key, RdbType type, Blob listpack) -> {
+                        var input = new RdbInput(listpack.array(), 0, 0);
                         var elements =
                                 ListpackElements.of(
                                         listpack, new RdbDecoder(input, RdbLimits.DEFAULT));
@@ -76,8 +77,8 @@ class LoadBatchesTest {
                             entries.add(head(key) + "stream");
                         }
                     }
-                    case LoadStep.Unsupported(var key, RdbType type) ->
-                            entries.add(head(key) + type);
+                    case LoadStep.ModuleValue(var key, String _) ->
+                            entries.add(head(key) + RdbType.MODULE);
                     case LoadStep.Fact _,
                             LoadStep.Function _,
                             LoadStep.SizeHint _,

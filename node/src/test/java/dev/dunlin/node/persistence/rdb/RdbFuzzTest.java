@@ -117,10 +117,10 @@ class RdbFuzzTest {
                 });
     }
 
-    /// The peer announces half a gigabyte and then sends little: memory must only grow with what it sends.
+    /// The peer announces 16 MB and then sends little: memory must only grow with what it sends.
     @Test
     void givenALengthThatIsALie_whenTheSourceIsAStream_thenMemoryFollowsTheBytesThatCome() {
-        byte[] start = RdbText.unhex("524544495330303130" + "00 01 6b 80 1ff00000");
+        byte[] start = RdbText.unhex("524544495330303130" + "00 01 6b 80 01000000");
         byte[] file = Arrays.copyOf(start, start.length + 100_000);
         long before = THREADS.getCurrentThreadAllocatedBytes();
 

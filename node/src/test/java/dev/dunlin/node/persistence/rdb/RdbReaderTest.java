@@ -56,7 +56,7 @@ class RdbReaderTest {
 
     @ParameterizedTest
     @CsvSource({
-        "REDIS0013, RDB version 0013 cannot be read",
+        "REDIS0015, RDB version 0015 cannot be read",
         "REDIS0000, RDB version 0000 cannot be read",
         "REDIS9999, RDB version 9999 cannot be read",
         "REDIS-001, RDB version ?001 cannot be read",

@@ -4,6 +4,7 @@ package dev.dunlin.node.persistence.rdb;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.node.value.Blob;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -137,7 +138,7 @@ final class RdbText {
                 return "sketch " + hex(sketch.bytes());
             }
             case VectorElements vectors -> {
-                List<byte[]> parts = new ArrayList<>();
+                List<Blob> parts = new ArrayList<>();
                 while (vectors.next()) {
                     vectors.addTo(parts);
                 }
@@ -152,5 +153,9 @@ final class RdbText {
 
     private static String sorted(List<String> elements) {
         return elements.stream().sorted().collect(Collectors.joining(" "));
+    }
+
+    static String hex(Blob bytes) {
+        return hex(bytes.array());
     }
 }

@@ -20,6 +20,7 @@ import dev.dunlin.node.persistence.rdb.RdbReader;
 import dev.dunlin.node.persistence.rdb.RdbSource;
 import dev.dunlin.node.persistence.rdb.RdbWriter;
 import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.value.Blob;
 import dev.dunlin.node.value.HashValue;
 import dev.dunlin.node.value.ListValue;
 import dev.dunlin.node.value.SetValue;
@@ -147,7 +148,7 @@ final class SnapshotBox implements AutoCloseable {
             return;
         }
         hashes.open(at.database, at.slot, at.ref, at.hash);
-        hashes.expire(field.getBytes(ISO_8859_1), atMs);
+        hashes.expireIfPresent(Blob.of(field.getBytes(ISO_8859_1)), atMs);
     }
 
     void hdel(int db, String key, String field) {

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dunlin.node.persistence.rdb.RdbFormatException;
+import dev.dunlin.node.persistence.rdb.RdbLimits;
+import dev.dunlin.node.persistence.rdb.RdbReader;
+import dev.dunlin.node.persistence.rdb.RdbRecord;
+import dev.dunlin.node.persistence.rdb.RdbSource;
+import dev.dunlin.node.tools.CheckRdb;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Files and payloads that Redis 8.6 and 8.8 have written; `redis-8-files.txt` says how.
+class Redis8FilesTest {
+    @TempDir private Path dir;
+
+    private static byte[] fixture(String name) throws IOException {
+        try (var in = Redis8FilesTest.class.getResourceAsStream("/redis-8-files.txt")) {
+            return new String(requireNonNull(in).readAllBytes(), UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith(name + " "))
+                    .map(line -> HexFormat.of().parseHex(line.substring(name.length() + 1)))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    private static RdbReader reader(byte[] file) {
+        return new RdbReader(
+                RdbSource.of(new ByteArrayInputStream(file), file.length), RdbLimits.DEFAULT);
+    }
+
+    private static String ask(Node node, String line) {
+        return TestNodes.ask(node, line.split(" ", -1));
+    }
+
+    private static String restore(Node node, String key, byte[] payload) {
+        return TestNodes.ask(node, "RESTORE", key, "0", new String(payload, ISO_8859_1));
+    }
+
+    private void load(String... directives) throws Exception {
+        try (Node node = TestNodes.start(dir, directives)) {
+            node.ready().get(30, TimeUnit.SECONDS);
+        }
+    }
+
+    private static void assertStream(Node node, String key) {
+        assertThat(ask(node, "XRANGE " + key + " - +")).isEqualTo("[[$2-1 [$c $d]]]");
+        assertThat(ask(node, "XPENDING " + key + " g")).isEqualTo("[:2 $1-1 $2-1 [[$c $2]]]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"8.6", "8.8"})
+    void givenADumpWithEveryType_whenANodeStarts_thenItHasAllValues(String version)
+            throws Exception {
+        Files.write(dir.resolve("dump.rdb"), fixture(version + "-all"));
+
+        try (Node node = TestNodes.start(dir)) {
+            node.ready().get(30, TimeUnit.SECONDS);
+
+            assertThat(ask(node, "DBSIZE")).isEqualTo(":10");
+            assertThat(ask(node, "GET string")).isEqualTo("$value");
+            assertThat(ask(node, "PEXPIRETIME expiring")).isEqualTo(":4000000000000");
+            assertThat(ask(node, "LRANGE list 0 -1")).isEqualTo("[$a $b]");
+            assertThat(ask(node, "SMISMEMBER set a b")).isEqualTo("[:1 :1]");
+            assertThat(ask(node, "SMEMBERS integers")).isEqualTo("[$1 $2]");
+            assertThat(ask(node, "ZSCORE zset a")).isEqualTo("$1.5");
+            assertThat(ask(node, "HPEXPIRETIME hash FIELDS 2 a b"))
+                    .isEqualTo("[:4000000000000 :-1]");
+            assertThat(ask(node, "XRANGE tuned - +")).isEqualTo("[[$1-1 [$a $b]]]");
+            assertThat(ask(node, "VGETATTR vectors e")).isEqualTo("${}");
+            assertStream(node, "stream");
+            assertThat(restore(node, "restored", fixture(version + "-stream"))).isEqualTo("+OK");
+            assertStream(node, "restored");
+        }
+    }
+
+    @Test
+    void givenAStreamOfRedis88_whenImportKeepsItsPayload_thenThatHasTheTypeOfRedis72()
+            throws Exception {
+        try (var reader = reader(fixture("8.8-all"));
+                Node node = TestNodes.start(dir)) {
+            reader.keepPayloads(4096);
+            RdbRecord record;
+            do {
+                record = reader.next();
+            } while (!(record instanceof RdbRecord.Entry entry
+                    && Arrays.equals(entry.key(), "stream".getBytes(UTF_8))));
+
+            byte[] payload = requireNonNull(reader.payload());
+
+            assertThat(payload[0]).isEqualTo((byte) 21);
+            assertThat(restore(node, "k", payload)).isEqualTo("+OK");
+            assertStream(node, "k");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "array, is an array (ARSET), delete the array",
+        "idmp, is a stream with idempotency state (XADD IDMP), IDMP-DURATION",
+        "nack, is a stream with pending entries that have no consumer (XNACK), XAUTOCLAIM"
+    })
+    void givenDataThatDunlinLacks_whenItIsRead_thenItIsRefusedByNameWithTheNextStep(
+            String name, String what, String nextStep) throws Exception {
+        try (Node node = TestNodes.start(dir.resolve("running"))) {
+            assertThat(restore(node, "k", fixture(name + "-payload"))).contains(what, nextStep);
+            assertThat(ask(node, "DBSIZE")).isEqualTo(":0");
+        }
+        Path dump = Files.write(dir.resolve("dump.rdb"), fixture(name + "-file"));
+        var report = new ByteArrayOutputStream();
+
+        assertThat(CheckRdb.run(List.of(dump.toString()), new PrintStream(report, true, UTF_8)))
+                .isEqualTo(1);
+
+        assertThat(report.toString(UTF_8)).contains("the key 'k' " + what, nextStep);
+        assertThatThrownBy(this::load).hasMessageContainingAll("the key 'k' " + what, nextStep);
+    }
+
+    /// Only a module can make such a key, so the file is made by hand: one kind of metadata with the number 5.
+    @Test
+    void givenKeyMetadata_whenItIsRead_thenTheKeyIsNamed() {
+        byte[] file =
+                HexFormat.of()
+                        .parseHex("524544495330303133" + "f3016b6d6574020500" + "00016b0176ff");
+
+        assertThatThrownBy(reader(file)::next)
+                .isInstanceOf(RdbFormatException.class)
+                .hasMessageContaining("the key 'k' has key metadata of a module");
+    }
+
+    /// These are commands that Redis 8.8 logs as they were sent.
+    @ParameterizedTest
+    @ValueSource(strings = {"SET k v IFNE w", "XADD k IDMP producer id 1-0 a b", "ARSET k 0 x"})
+    void givenAWriteThatDunlinLacks_whenTheAppendOnlyFileIsLoaded_thenTheNodeDoesNotStartWithoutIt(
+            String command) throws Exception {
+        Path files = Files.createDirectory(dir.resolve("appendonlydir"));
+        Files.write(files.resolve("appendonly.aof.1.base.rdb"), fixture("8.8-all"));
+        Files.writeString(
+                files.resolve("appendonly.aof.manifest"),
+                """
+                file appendonly.aof.1.base.rdb seq 1 type b
+                file appendonly.aof.1.incr.aof seq 1 type i startoffset 0
+                """);
+        String[] words = command.split(" ", -1);
+        var text = new StringBuilder("*" + words.length + "\r\n");
+        for (String word : words) {
+            text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+        }
+        Files.writeString(files.resolve("appendonly.aof.1.incr.aof"), text);
+
+        assertThatThrownBy(() -> load("appendonly", "yes"))
+                .hasMessageContainingAll(
+                        "command '" + words[0] + "'", "(first argument 'k')", "BGREWRITEAOF");
+    }
+}
