@@ -141,6 +141,9 @@ public final class StreamClaimCommands {
         StreamGroups groups = stream.groups();
         int consumer = groups.findConsumer(group, args.address(3), args.bytes(3));
         if (consumer == StreamGroups.MISSING) {
+            if (ctx.effects().listening()) {
+                StreamEffects.consumerCreated(ctx, args, 1, 2, 3);
+            }
             ctx.tell("xgroup-createconsumer", args, 1);
             ctx.changed();
             return groups.createConsumer(
@@ -169,7 +172,8 @@ public final class StreamClaimCommands {
             }
             delivery =
                     groups.deliver(group, StreamGroups.MISSING, id.ms(), id.seq(), ctx.nowMs(), 1);
-        } else if (ctx.nowMs() - groups.deliveredMs(delivery) < minIdleMs) {
+        } else if (minIdleMs > 0 && ctx.nowMs() - groups.deliveredMs(delivery) < minIdleMs) {
+            // The idle time is negative on a replica whose clock is behind, so 0 means no check.
             return false;
         }
         long deliveries = groups.deliveries(delivery);

@@ -8,6 +8,8 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.value.StreamGroups;
 import dev.dunlin.node.value.StreamId;
 import dev.dunlin.node.value.StreamValue;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Logs changes of consumer groups: not what the client asked for, but the outcome.
 ///
@@ -24,6 +26,9 @@ final class StreamEffects {
     private static final byte[] FORCE = bytes("FORCE");
     private static final byte[] JUST_ID = bytes("JUSTID");
     private static final byte[] LAST_ID = bytes("LASTID");
+
+    /// Limits the reply that a replica builds for one XCLAIM, and discards.
+    private static final int IDS_PER_CLAIM_MAX = 100;
 
     private StreamEffects() {}
 
@@ -57,6 +62,25 @@ final class StreamEffects {
                         JUST_ID,
                         LAST_ID,
                         bytes(groups.lastId(group, new StreamId()).toString()));
+    }
+
+    /// Logs that a consumer has read its pending entries again. XCLAIM without JUSTID increments their delivery counts.
+    static void deliveredAgain(
+            CommandContext ctx, Args args, int key, int group, int consumer, List<byte[]> ids) {
+        for (int from = 0; from < ids.size(); from += IDS_PER_CLAIM_MAX) {
+            List<byte[]> words =
+                    new ArrayList<>(
+                            List.of(
+                                    XCLAIM,
+                                    args.copy(key),
+                                    args.copy(group),
+                                    args.copy(consumer),
+                                    ZERO));
+            words.addAll(ids.subList(from, Math.min(ids.size(), from + IDS_PER_CLAIM_MAX)));
+            words.add(TIME);
+            words.add(bytes(Long.toString(ctx.nowMs())));
+            ctx.effects().instead(words.toArray(byte[][]::new));
+        }
     }
 
     /// Logs how far a group has read.

@@ -190,7 +190,9 @@ public final class StreamReadCommands {
             deliver(ctx, stream, args, request, number, consumer, reply);
         } else {
             behind.increment();
-            history(ctx, stream, consumer, behind, request.count(), reply);
+            List<byte[]> ids = history(ctx, stream, consumer, behind, request.count(), reply);
+            StreamEffects.deliveredAgain(
+                    ctx, args, request.key(number), request.group(), request.consumer(), ids);
         }
     }
 
@@ -259,8 +261,7 @@ public final class StreamReadCommands {
             groups.seenMs(consumer, ctx.nowMs());
             return consumer;
         }
-        if (request.noAck() && ctx.effects().listening()) {
-            // Otherwise the XCLAIM in the log creates the consumer.
+        if (ctx.effects().listening()) {
             StreamEffects.consumerCreated(
                     ctx, args, request.key(number), request.group(), request.consumer());
         }
@@ -344,7 +345,9 @@ public final class StreamReadCommands {
     }
 
     /// Replies with entries that the consumer has received but not acknowledged.
-    private static void history(
+    ///
+    /// @return the ids of the entries that were delivered again, if anybody reads the log
+    private static List<byte[]> history(
             CommandContext ctx,
             StreamValue stream,
             int consumer,
@@ -360,6 +363,7 @@ public final class StreamReadCommands {
             entries++;
         }
         reply.array(entries);
+        List<byte[]> ids = new ArrayList<>();
         StreamCursor cursor = stream.cursor();
         long at = groups.seekConsumer(consumer, start.ms(), start.seq());
         for (long i = 0; i < entries; i++) {
@@ -367,6 +371,9 @@ public final class StreamReadCommands {
                 Streams.replyEntry(stream, cursor, reply);
                 int delivery = groups.delivery(at);
                 groups.delivered(delivery, ctx.nowMs(), groups.deliveries(delivery) + 1);
+                if (ctx.effects().listening()) {
+                    ids.add(StreamId.text(groups.ms(at), groups.seq(at)));
+                }
             } else {
                 reply.array(2);
                 Streams.replyId(stream, groups.ms(at), groups.seq(at), reply);
@@ -375,5 +382,6 @@ public final class StreamReadCommands {
             at = groups.next(at);
         }
         ctx.changed();
+        return ids;
     }
 }

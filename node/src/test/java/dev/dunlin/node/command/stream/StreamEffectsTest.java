@@ -66,6 +66,7 @@ class StreamEffectsTest {
         assertThat(logOf("XREADGROUP", "GROUP", "g", "c", "STREAMS", "s", ">"))
                 .containsExactly(
                         "MULTI",
+                        "0: XGROUP CREATECONSUMER s g c",
                         "0: XCLAIM s g c 0 1-1 TIME "
                                 + now
                                 + " RETRYCOUNT 1 FORCE JUSTID LASTID 1-1",
@@ -74,11 +75,13 @@ class StreamEffectsTest {
                                 + " RETRYCOUNT 1 FORCE JUSTID LASTID 2-1",
                         "0: XGROUP SETID s g 2-1 ENTRIESREAD 2",
                         "EXEC");
-        assertThat(logOf("XREADGROUP", "GROUP", "g", "c", "STREAMS", "s", "0")).isEmpty();
+        assertThat(logOf("XREADGROUP", "GROUP", "g", "c", "STREAMS", "s", "0"))
+                .containsExactly("0: XCLAIM s g c 0 1-1 2-1 TIME " + now);
         harness.call(client, "XDEL", "s", "1-1");
         assertThat(logOf("XAUTOCLAIM", "s", "g", "d", "0", "0"))
                 .containsExactly(
                         "MULTI",
+                        "0: XGROUP CREATECONSUMER s g d",
                         "0: XCLAIM s g c 0 1-1 TIME "
                                 + now
                                 + " RETRYCOUNT 2 FORCE JUSTID LASTID 2-1",
@@ -89,6 +92,41 @@ class StreamEffectsTest {
         assertThat(logOf("XCLAIM", "s", "g", "d", "0", "2", "LASTID", "7-0"))
                 .containsExactly("0: XGROUP SETID s g 7-0 ENTRIESREAD 2");
         assertThat(logOf("XACK", "s", "g", "2-1", "9-9")).containsExactly("0: XACK s g 2-1 9-9");
+    }
+
+    @Test
+    void
+            givenReadsAndClaimsThatDeliverNothingNew_whenTheLogIsReplayed_thenConsumersAndCountsAreEqual() {
+        harness.takeLog();
+        for (String command :
+                List.of(
+                        "XADD s 1-1 f v",
+                        "XGROUP CREATE s g 0",
+                        "XREADGROUP GROUP g reader STREAMS s >",
+                        "XREADGROUP GROUP g reader STREAMS s 0",
+                        "XREADGROUP GROUP g idle STREAMS s >",
+                        "XCLAIM s g claimer 999999 1-1",
+                        "XAUTOCLAIM s g sweeper 999999 0")) {
+            harness.call(client, command.split(" ", -1));
+        }
+
+        try (var replica = new CommandHarness(false)) {
+            Client link = replica.client();
+            replica.nowMs = harness.nowMs;
+            for (String line : harness.takeLog()) {
+                replica.call(link, line.replaceFirst("^0: ", "").split(" ", -1));
+                // A clock that is set back must not make the next XCLAIM skip its entry.
+                replica.nowMs--;
+            }
+            replica.nowMs = harness.nowMs;
+
+            assertThat(replica.call(link, "XINFO", "GROUPS", "s"))
+                    .isEqualTo(harness.call(client, "XINFO", "GROUPS", "s"));
+            // JUSTID leaves the delivery count as it is, and logs it.
+            replica.takeLog();
+            replica.call(link, "XCLAIM", "s", "g", "reader", "0", "1-1", "JUSTID");
+            assertThat(replica.takeLog()).singleElement().asString().contains(" RETRYCOUNT 2 ");
+        }
     }
 
     @Test
@@ -104,7 +142,7 @@ class StreamEffectsTest {
                         "EXEC");
     }
 
-    /// Three things are left out. 7.0 creates consumers at other times (`StreamDifferences`). It logs how far a group has read
+    /// Four things are left out. Redis does not log that pending entries were read again. 7.0 creates consumers at other times (`StreamDifferences`). It logs how far a group has read
     /// only for reads without acknowledgement; 7.2 always does, so that replicas have the same counts. And so the two group
     /// commands into transactions differently.
     @Test
@@ -156,6 +194,7 @@ class StreamEffectsTest {
         for (String line : LoggedEffectsTest.withoutTimes(log)) {
             if (!line.equals("MULTI")
                     && !line.equals("EXEC")
+                    && !(line.startsWith("0: XCLAIM ") && !line.contains(" RETRYCOUNT "))
                     && !line.matches("(?is)0: XGROUP (CREATE|DEL)CONSUMER .*")
                     && !line.matches("(?is)0: XGROUP SETID .* ENTRIESREAD .*")) {
                 kept.add(line);
