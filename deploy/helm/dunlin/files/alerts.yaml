@@ -59,6 +59,26 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not follow its primary"
           description: "The replica's log says why. Check passwords and certificates."
+      - alert: DunlinDataDiverged
+        expr: |-
+          dunlin_replica_diverged{job=~".*dunlin.*"} == 1
+          or increase(dunlin_divergences_total{job=~".*dunlin.*"}[15m]) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} could not apply a write"
+          description: "A replica cannot take over until a full sync has repaired it. Search its log for diverged."
+      - alert: DunlinPrimaryHasOlderData
+        expr: |-
+          dunlin_replica_refusing_primary{job=~".*dunlin.*"} == 1
+          or increase(dunlin_older_primaries_total{job=~".*dunlin.*"}[15m]) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has a primary that came back with older data"
+          description: "If the replica refuses it, run REPLICAOF NO ONE there. Otherwise writes were lost."
       - alert: DunlinReplicasLost
         expr: |-
           redis_connected_slaves{job=~".*dunlin.*"} == 0

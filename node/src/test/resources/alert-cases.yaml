@@ -57,6 +57,30 @@ tests:
         exp_samples: [{labels: '{alertname="DunlinReplicaLinkDown",instance="bad"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'dunlin_replica_diverged{job="dunlin",instance="bad"}', values: 1+0x20}
+      - {series: 'dunlin_divergences_total{job="dunlin",instance="recent"}', values: 0+0x10 1+0x9}
+      - {series: 'dunlin_replica_diverged{job="dunlin",instance="good"}', values: 0+0x20}
+      - {series: 'dunlin_divergences_total{job="dunlin",instance="good"}', values: 3+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="DunlinDataDiverged",instance="bad"}', value: 1}
+          - {labels: '{alertname="DunlinDataDiverged",instance="recent"}', value: 1}
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_replica_refusing_primary{job="dunlin",instance="bad"}', values: 1+0x20}
+      - {series: 'dunlin_older_primaries_total{job="dunlin",instance="recent"}', values: 0+0x10 1+0x9}
+      - {series: 'dunlin_replica_refusing_primary{job="dunlin",instance="good"}', values: 0+0x20}
+      - {series: 'dunlin_older_primaries_total{job="dunlin",instance="good"}', values: 3+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="DunlinPrimaryHasOlderData",instance="bad"}', value: 1}
+          - {labels: '{alertname="DunlinPrimaryHasOlderData",instance="recent"}', value: 1}
+  - interval: 1m
+    input_series:
       - {series: 'redis_connected_slaves{job="dunlin",instance="bad"}', values: 0+0x20}
       - {series: 'redis_connected_slaves{job="dunlin",instance="good"}', values: 1+0x20}
       - {series: 'dunlin_cluster_owned_slots{job="dunlin",instance="bad"}', values: 8192+0x20}

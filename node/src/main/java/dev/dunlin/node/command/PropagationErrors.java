@@ -40,6 +40,7 @@ public final class PropagationErrors {
     private final KeyspaceStats stats;
     private long loggedMs = Long.MIN_VALUE;
     private long unlogged;
+    private boolean reported;
 
     public PropagationErrors(Source source, Settings settings, KeyspaceStats stats) {
         this.source = source;
@@ -52,6 +53,7 @@ public final class PropagationErrors {
     /// @param command null when this node does not know the command
     /// @throws Invariant.Broken when the node must not go on with a data set that may be wrong
     public void report(RespError error, @Nullable Command command, long nowMs) {
+        reported = true;
         stats.unexpectedErrorReplies++;
         String name = command == null ? "<unknown>" : command.name();
         if (loggedMs == Long.MIN_VALUE || Math.abs(nowMs - loggedMs) >= LOG_MS) {
@@ -73,6 +75,11 @@ public final class PropagationErrors {
                     "This %s panicked sending an error to its %s after processing the command '%s'"
                             .formatted(source.reader, source.writer, name));
         }
+    }
+
+    /// {@return whether any command has failed}
+    public boolean hasReported() {
+        return reported;
     }
 
     /// As in Redis, a replica that clients may write to goes on: its data set differs anyway.

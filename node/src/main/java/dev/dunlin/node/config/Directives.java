@@ -201,7 +201,9 @@ public final class Directives {
     public static final Setting<Boolean> REPLICA_SERVE_STALE_DATA = REPLICATION.mutable("replica-serve-stale-data", yesNo(), true,
             "a replica without a link to its primary answers reads", "slave-serve-stale-data");
     public static final Setting<String> PROPAGATION_ERROR_BEHAVIOR = REPLICATION.mutable("propagation-error-behavior", oneOf("ignore", "panic", "panic-on-replicas"), "ignore",
-            "what follows when a command of the primary, or of the append-only file, fails here: it is logged and counted, or the node ends too");
+            "what follows when a command of the primary, or of the append-only file, fails here: it is logged and counted and a replica syncs again in full, or the node ends");
+    public static final Setting<Boolean> REPLICA_REFUSE_OLDER_PRIMARY = REPLICATION.mutable("replica-refuse-older-primary", yesNo(), false,
+            "outside a cluster, a replica keeps its data and stops following a primary that comes back without some of its writes");
     public static final Setting<Integer> REPLICA_PRIORITY = REPLICATION.mutable("replica-priority", integer(0, MAX), 100,
             "the lower, the sooner Sentinel promotes this replica; 0 for never", "slave-priority");
     public static final Setting<Boolean> REPLICA_ANNOUNCED = REPLICATION.mutable("replica-announced", yesNo(), true,

@@ -166,7 +166,12 @@ final class NodeMetrics {
         page.gauge("dunlin_replica_silence_seconds", links.silentMsMax() / 1e3, "The longest time since a replica was last heard from.");
         page.counters("dunlin_syncs_total", by("kind", Map.of("full", stats.fullSyncs(), "partial", stats.partialSyncs())),
                 "Syncs that replicas were given.");
+        page.counter("dunlin_divergences_total", links.divergences(),
+                "Times that a write of the primary could not be applied, or that the files loaded at startup lacked a write.");
+        page.counter("dunlin_older_primaries_total", links.olderPrimaries(), "Times that the primary came back without writes that this replica had.");
         if (links.replica()) {
+            page.gauge("dunlin_replica_diverged", links.sync().diverged(), "Whether this replica lacks a write that it could not apply.");
+            page.gauge("dunlin_replica_refusing_primary", links.sync().refusingPrimary(), "Whether this replica refuses a primary that has older data.");
             LinkState link = links.toPrimary();
             page.gauge("redis_master_link_up", link == LinkState.CONNECTED, "Whether this replica follows its primary.");
             page.gauge("redis_master_sync_in_progress", link == LinkState.TRANSFER || link == LinkState.LOADING,

@@ -11,6 +11,7 @@ import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.ReplicaProgress;
 import dev.dunlin.node.replication.ReplicaState;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.replication.SyncStatus;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +85,10 @@ public record Reading(
             long offset,
             int replicas,
             long lagBytesMax,
-            long silentMsMax) {
+            long silentMsMax,
+            SyncStatus sync,
+            long divergences,
+            long olderPrimaries) {
         static Links of(Replication replication, long nowMs) {
             long offset = replication.log().offset();
             long lagBytes = 0;
@@ -101,7 +105,10 @@ public record Reading(
                     offset,
                     replication.acks().replicas().size(),
                     lagBytes,
-                    silentMs);
+                    silentMs,
+                    replication.syncStatus(),
+                    replication.stats().divergences(),
+                    replication.stats().olderPrimaries());
         }
     }
 

@@ -15,6 +15,7 @@ import dev.dunlin.node.persistence.rdb.RdbLimits;
 import dev.dunlin.node.persistence.rdb.RdbReader;
 import dev.dunlin.node.persistence.rdb.RdbSource;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
+import dev.dunlin.node.replication.ReplicationId;
 import dev.dunlin.node.replication.SnapshotCut;
 import java.io.IOException;
 import java.io.InputStream;
@@ -174,8 +175,14 @@ final class AofLoad {
         }
         awaitApplied();
         LOG.info("append-only file loaded files={} bytes={}", all.size(), bytesBefore);
+        int db = commands.databaseOr(streamDb);
         return new Result.Loaded(
-                files, bytesBefore, files.baseBytes(), track.cut(commands.databaseOr(streamDb)));
+                files,
+                bytesBefore,
+                files.baseBytes(),
+                commands.hasFailures()
+                        ? Optional.of(new SnapshotCut(ReplicationId.DIVERGED, 0, db))
+                        : track.cut(db));
     }
 
     private void progressBegins(long totalBytes) {
@@ -352,11 +359,7 @@ final class AofLoad {
             if (before != null) {
                 return before;
             }
-            String refusal = commands.run(block, loop.unixMs(), file.name());
-            return refusal == null
-                    ? null
-                    : refusal
-                            + "; run BGREWRITEAOF on the server that wrote it, and copy the directory again";
+            return commands.run(block, loop.unixMs(), file.name());
         } finally {
             block.release();
         }

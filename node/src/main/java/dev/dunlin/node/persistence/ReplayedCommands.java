@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class ReplayedCommands {
     private static final int NAME_BYTES_MAX = 128;
 
+    private static final String REWRITE_FIRST =
+            "; run BGREWRITEAOF on the server that wrote it, and copy the directory again";
+
     /// Errors that mean: the command has an option or a payload of a newer server. Skipping it would lose its write.
     private static final List<String> NOT_UNDERSTOOD =
             List.of(
@@ -60,6 +63,11 @@ final class ReplayedCommands {
         client.fromPrimary(true);
     }
 
+    /// {@return whether a command has failed, so that the data lacks a write of the files}
+    boolean hasFailures() {
+        return errors.hasReported();
+    }
+
     /// The next command is the first of a file. Each file begins in database 0.
     void beginFile() {
         client.database(0);
@@ -72,7 +80,7 @@ final class ReplayedCommands {
 
     /// Runs all commands of a block.
     ///
-    /// @return why the replay has stopped at a command that this node does not understand, or null
+    /// @return why the replay has stopped at a command that must not be skipped, or null
     @Nullable String run(CommandBlock block, long nowMs, String file) {
         log.mute(true);
         try {
@@ -83,7 +91,8 @@ final class ReplayedCommands {
                             + word(0)
                             + "' reading the append only file "
                             + file
-                            + firstArgument();
+                            + firstArgument()
+                            + REWRITE_FIRST;
                 }
                 unread.begin(false);
                 long mark = unread.mark();
@@ -100,7 +109,14 @@ final class ReplayedCommands {
                                 + file
                                 + firstArgument()
                                 + ": "
-                                + failure;
+                                + failure
+                                + REWRITE_FIRST;
+                    }
+                    if (failure.equals(RespError.DB_INDEX_OUT_OF_RANGE)) {
+                        // After a failed SELECT, the next commands would change another database.
+                        return "the append only file "
+                                + file
+                                + " uses a database that this node lacks; raise 'databases', or 'cluster-databases' in a cluster";
                     }
                 }
             }

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.WriteBufferWaterMark;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +50,7 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
     private final ReplicationStats stats;
     private final Owner owner;
     private @Nullable LogReader reader;
+    private OptionalLong sharedOffset = OptionalLong.empty();
     private boolean closed;
 
     PrimaryFeed(
@@ -89,10 +91,19 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
 
     // ---- Full sync ----
 
+    /// Notes up to which offset our data contains the history that the replica asked for. A Dunlin replica gets it as a fourth word
+    /// of `+FULLRESYNC`, for its [OlderPrimaryCheck]; older releases ignore that word.
+    void shares(OptionalLong offset) {
+        if (options.isDunlin()) {
+            sharedOffset = offset;
+        }
+    }
+
     /// Tells the replica at which offset its snapshot was taken, and keeps the log from there on.
     void announce(SnapshotCut cut, ReplicationLog log, LogReaderLimit limit) {
         if (progress.sendsAcks()) {
-            sendLine("+FULLRESYNC " + cut.id() + " " + cut.offset());
+            String shared = sharedOffset.isPresent() ? " " + sharedOffset.getAsLong() : "";
+            sendLine("+FULLRESYNC " + cut.id() + " " + cut.offset() + shared);
         }
         if (!options.rdbOnly()) {
             openReader(log, cut.offset(), limit);

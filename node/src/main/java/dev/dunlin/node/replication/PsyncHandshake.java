@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// What a replica and its primary say to each other, from the first PING to the reply to PSYNC. No I/O: lines and times go in,
 /// commands to send and the outcome come out.
@@ -63,7 +64,9 @@ public final class PsyncHandshake {
         ///
         /// @param id the primary's replication id, or empty when it sent no valid one
         /// @param offset the offset that the data set corresponds to, or -1 when it is not known
-        record FullSync(Optional<ReplicationId> id, long offset) implements Action {}
+        /// @param sharedOffset up to where the data set contains the history that we asked for; only Dunlin says so
+        record FullSync(Optional<ReplicationId> id, long offset, OptionalLong sharedOffset)
+                implements Action {}
 
         /// The command stream continues from the requested offset.
         ///
@@ -307,7 +310,7 @@ public final class PsyncHandshake {
             default ->
                     finish(
                             new Action.SendInline("SYNC"),
-                            new Action.FullSync(Optional.empty(), -1));
+                            new Action.FullSync(Optional.empty(), -1, OptionalLong.empty()));
         };
     }
 
@@ -315,9 +318,11 @@ public final class PsyncHandshake {
         Optional<ReplicationId> id =
                 words.length > 1 ? ReplicationId.parse(words[1]) : Optional.empty();
         long offset = words.length > 2 ? parseOffset(words[2]) : -1;
+        long shared = words.length > 3 ? parseOffset(words[3]) : -1;
         return offset < 0
-                ? new Action.FullSync(Optional.empty(), -1)
-                : new Action.FullSync(id, offset);
+                ? new Action.FullSync(Optional.empty(), -1, OptionalLong.empty())
+                : new Action.FullSync(
+                        id, offset, shared < 0 ? OptionalLong.empty() : OptionalLong.of(shared));
     }
 
     private static long parseOffset(String text) {

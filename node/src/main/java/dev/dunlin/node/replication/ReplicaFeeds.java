@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +54,10 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
             ReplicationConfig config) {
         state.log().publish();
         PrimaryFeed feed = open(channel, options, true);
+        if (options.listeningPort() != 0) {
+            // Tools that only copy the data announce no port.
+            host.replicaAttached();
+        }
         switch (PsyncDecision.decide(request, state.history(), state.log())) {
             case PsyncDecision.Partial(long nextByte) -> {
                 state.stats().partialSyncs++;
@@ -66,6 +71,7 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
             case PsyncDecision.Full(PsyncDecision.Reason reason) -> {
                 if (request.id().isPresent()) {
                     state.stats().refusedPartialSyncs++;
+                    compareHistories(feed, request.id().get(), request.nextByte() - 1);
                 }
                 LOG.info(
                         "full sync replica={}:{} reason={}",
@@ -76,6 +82,22 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
             }
         }
         return feed;
+    }
+
+    /// A replica that gets a full sync has the history `id` up to `offset`. Warns if this node has less of it.
+    private void compareHistories(PrimaryFeed feed, ReplicationId id, long offset) {
+        OptionalLong shared = state.sharedOffset(id);
+        feed.shares(shared);
+        if (offset > shared.orElse(0)) {
+            LOG.warn(
+                    "replica is ahead of this node or has another history: the full sync deletes"
+                            + " writes that only the replica has replica={}:{} replica_offset={}"
+                            + " shared_offset={}",
+                    feed.progress().ip(),
+                    feed.progress().port(),
+                    offset,
+                    shared.orElse(0));
+        }
     }
 
     /// Answers SYNC, always with the whole data set, and without a reply line before it.

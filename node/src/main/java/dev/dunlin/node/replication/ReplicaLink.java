@@ -36,8 +36,10 @@ import org.slf4j.LoggerFactory;
 ///                   +---------- +CONTINUE --------------+
 /// ```
 ///
-/// The data set is written to a temporary file, and loaded only when it is complete. So a broken transfer costs nothing but time:
+/// The data set is written to a temporary file, and loaded only when it is complete and readable. So a failed sync costs only time:
 /// the old data is still there. While the file is being loaded, nothing is read from the connection.
+///
+/// The link closes at the first write that cannot be applied. That write is neither logged nor acknowledged.
 ///
 /// Thread: the node's loop; files are written and names resolved in the background. Memory: one command or transaction, and what
 /// waits to be written to the temporary file.
@@ -46,10 +48,18 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLink.class);
     private static final int DATABASE_DIGITS_MAX = 9;
 
+    /// The link has not carried a write.
+    static final long NO_WRITE = -1;
+
     /// Is told what happens to the link.
     interface Owner {
         /// The link entered another state.
         void onState(ReplicaLink link, LinkState state);
+
+        /// The primary offers its whole data set.
+        ///
+        /// @return false to refuse it and close the link
+        boolean acceptsFullSync(PsyncHandshake.Action.FullSync offer);
 
         /// The primary sends its whole data set, so our own replicas have to sync again too.
         void onFullSync(ReplicaLink link);
@@ -65,6 +75,9 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
 
         /// The peer refused to take over as primary.
         void onRefused(ReplicaLink link);
+
+        /// A write could not be applied, so our data differs from the primary's. The link closes next.
+        void onDiverged(String reason);
 
         /// The link is closed.
         ///
@@ -98,6 +111,8 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     private boolean inTransaction;
 
     private boolean throttled;
+    private boolean fullSyncOffered;
+    private long lastWriteOffset = NO_WRITE;
 
     /// Whether the last command was PING, REPLCONF or PUBLISH, which are not effects of writes.
     private boolean control;
@@ -165,6 +180,16 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     /// {@return whether the link has carried the command stream}
     boolean wasUp() {
         return stream != null;
+    }
+
+    /// {@return whether the primary has offered its data set, and it is not loaded}
+    boolean isFullSyncUnfinished() {
+        return fullSyncOffered;
+    }
+
+    /// {@return offset after the last write that this link has carried, or [#NO_WRITE]}
+    long lastWriteOffset() {
+        return lastWriteOffset;
     }
 
     /// {@return bytes received of the data set that is being transferred, or 0}
@@ -241,6 +266,14 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         owner.onClosed(this, reason, forget || loading);
     }
 
+    /// Closes the link after an error. In the command stream, an error means that a write is missing, or applied in part.
+    private void fail(String reason) {
+        if (linkState == LinkState.CONNECTED) {
+            owner.onDiverged(reason);
+        }
+        close(reason, false);
+    }
+
     private void release() {
         if (stream != null) {
             stream.close();
@@ -306,7 +339,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         } else if (!host.endsNode(cause)) {
             // This is a bug in this node, and a command may have been applied only in part.
             LOG.error("replication link failed", cause);
-            close("internal error: " + cause, true);
+            fail("internal error: " + cause);
         }
     }
 
@@ -323,7 +356,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         } catch (ProtocolViolation violation) {
             // As in Redis: if the primary's stream makes no sense, what we have
             // applied of it may be wrong too.
-            close("protocol error: " + violation.getMessage(), linkState == LinkState.CONNECTED);
+            fail("protocol error: " + violation.getMessage());
         } finally {
             in.release();
         }
@@ -371,6 +404,9 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         String text = line.toString();
         line.setLength(0);
         act(handshake.step(new PsyncHandshake.Event.Line(text, heardMs)));
+        if (fullSyncOffered && text.startsWith("-")) {
+            LOG.warn("PSYNC refused, trying SYNC reply=\"{}\"", text);
+        }
     }
 
     private void act(List<PsyncHandshake.Action> actions) {
@@ -386,8 +422,14 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
                     }
                     close("handshake failed: " + failure + " " + detail, false);
                 }
-                case PsyncHandshake.Action.FullSync(Optional<ReplicationId> id, long offset) ->
-                        startTransfer(id, offset);
+                case PsyncHandshake.Action.FullSync offer -> {
+                    fullSyncOffered = true;
+                    if (owner.acceptsFullSync(offer)) {
+                        startTransfer(offer.id(), offer.offset());
+                    } else {
+                        close("full sync refused: the primary has older data", false);
+                    }
+                }
                 case PsyncHandshake.Action.PartialSync(Optional<ReplicationId> id) ->
                         startStream(id);
             }
@@ -469,6 +511,17 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
             close("data set not stored: " + error.get().getMessage(), false);
             return;
         }
+        host.check(file.path(), problem -> onChecked(file, problem));
+    }
+
+    private void onChecked(SpoolFile file, Optional<String> problem) {
+        if (closed) {
+            return;
+        }
+        if (problem.isPresent()) {
+            close("data set refused, the old data is kept: " + problem.get(), false);
+            return;
+        }
         loadStarted = true;
         owner.onDataGone(this);
         host.load(file.path(), this::onLoaded);
@@ -493,6 +546,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
             spool = null;
         }
         transfer = null;
+        fullSyncOffered = false;
         owner.onDataLoaded(this);
         if (lostWhileLoading != null) {
             close(lostWhileLoading, false);
@@ -504,7 +558,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         try {
             read(first);
         } catch (ProtocolViolation violation) {
-            close("protocol error: " + violation.getMessage(), true);
+            fail("protocol error: " + violation.getMessage());
         } finally {
             first.release();
         }
@@ -575,7 +629,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
             control = !inTransaction && !command.is(1, "capa");
             if (command.is(1, "capa")) {
                 // It is about the data set; see the keyspace's MovingSlots.
-                host.apply(db, command);
+                applyWrite(command);
             } else if (command.is(1, "getack")) {
                 // Sends the offset before this record, which does not count as
                 // applied yet. Redis does the same.
@@ -585,9 +639,17 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
             control = !inTransaction;
         } else if (command.is(0, "publish") || command.is(0, "spublish")) {
             control = !inTransaction;
+            // A message that is not delivered leaves the data as it should be.
             host.apply(db, command);
         } else {
-            host.apply(db, command);
+            applyWrite(command);
+        }
+    }
+
+    private void applyWrite(ReplicatedCommand command) {
+        String failure = host.apply(db, command);
+        if (failure != null) {
+            fail(failure);
         }
     }
 
@@ -597,10 +659,19 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
             decimal = text.charAt(i) >= '0' && text.charAt(i) <= '9';
         }
         if (!decimal) {
-            close("SELECT of a strange database", true);
+            fail("SELECT of an invalid database");
             return db;
         }
-        return Integer.parseInt(text);
+        int selected = Integer.parseInt(text);
+        if (selected >= host.databases()) {
+            fail(
+                    "the primary uses database "
+                            + selected
+                            + ", and this node has only "
+                            + host.databases());
+            return db;
+        }
+        return selected;
     }
 
     @Override
@@ -637,5 +708,6 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
             state.log().appendControl(buffer, index, lead, db);
         }
         state.log().appendApplied(buffer, index + lead, length - lead, db);
+        lastWriteOffset = state.log().offset();
     }
 }

@@ -26,6 +26,7 @@ public final class ReplicaOptions {
     private boolean eof;
     private boolean psync2;
     private boolean rdbOnly;
+    private boolean dunlin;
     private boolean redisTypes;
     private int valkeyVersion;
 
@@ -63,6 +64,7 @@ public final class ReplicaOptions {
                 // Unknown capabilities are ignored, because we never use them.
                 eof |= value.equalsIgnoreCase("eof");
                 psync2 |= value.equalsIgnoreCase("psync2");
+                dunlin |= value.equalsIgnoreCase(FIELD_TIMES);
                 redisTypes |=
                         value.equalsIgnoreCase(FIELD_TIMES) || value.equalsIgnoreCase(RDB_CHANNEL);
             }
@@ -160,6 +162,11 @@ public final class ReplicaOptions {
         return assumesRedis && valkeyVersion == 0
                 ? Optional.of(DataFormat.REDIS)
                 : Optional.empty();
+    }
+
+    /// {@return whether it is a Dunlin node, of any release}
+    boolean isDunlin() {
+        return dunlin;
     }
 
     /// {@return whether it only wants the data set, and no stream}

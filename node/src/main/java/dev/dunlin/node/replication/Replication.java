@@ -41,6 +41,8 @@ public final class Replication implements AutoCloseable {
     private Optional<NodeId> primaryId = Optional.empty();
     private @Nullable ReplicaLink link;
     private final DataAge age = new DataAge();
+    private final SyncBackoff backoff = new SyncBackoff();
+    private final OlderPrimaryCheck olderPrimary = new OlderPrimaryCheck();
     private String lastLinkFailure = "";
     private boolean forgetHistory;
     private boolean writesPaused;
@@ -127,14 +129,32 @@ public final class Replication implements AutoCloseable {
     }
 
     /// {@return whether the node has a whole data set, however old} It has none while that of the primary is being loaded, and after
-    /// a load that failed.
+    /// a load or a write that failed.
     public boolean hasData() {
-        return age.isComplete();
+        return age.isComplete() && !isDiverged();
+    }
+
+    /// {@return whether a write could not be applied, and no full sync has repaired that yet}
+    public boolean isDiverged() {
+        return history().id().equals(ReplicationId.DIVERGED);
+    }
+
+    /// {@return why this replica is not in sync, if it is not}
+    public SyncStatus syncStatus() {
+        return new SyncStatus(
+                isDiverged(),
+                isRefusingPrimary(),
+                backoff.failures(),
+                backoff.remainingMs(host.nowMs()));
+    }
+
+    private boolean isRefusingPrimary() {
+        return config.refusesOlderPrimary() && olderPrimary.isDetected();
     }
 
     /// {@return how much of the shard's history the data contains, to compare replicas; 0 if that is not known}
     public long dataOffset() {
-        return forgetHistory || !age.isComplete() ? 0 : log().offset();
+        return forgetHistory || !hasData() ? 0 : log().offset();
     }
 
     /// {@return the address of the primary, as the link uses it; empty without a link}
@@ -185,6 +205,8 @@ public final class Replication implements AutoCloseable {
     /// Applies new settings; running syncs keep the old ones.
     public void configure(ReplicationConfig changed) {
         config = changed;
+        // The change may be what the last sync has failed for, such as a password.
+        backoff.reset();
         log().resizeBacklog(changed.backlogBytes());
     }
 
@@ -216,6 +238,12 @@ public final class Replication implements AutoCloseable {
     /// @param asPrimary whether the node continues as a primary. It then starts a new history, which replicas may follow without
     ///     a full sync if they have exactly the saved data
     public void restore(SnapshotCut saved, boolean asPrimary) {
+        if (saved.id().equals(ReplicationId.DIVERGED)) {
+            stats().divergences++;
+            LOG.error(
+                    "the loaded data has diverged: it lacks a write that could not be applied. {}",
+                    asPrimary ? "This node serves it as a primary" : "A full sync will repair it");
+        }
         if (asPrimary) {
             state.restore(
                     ReplicationHistory.restoredAsPrimary(
@@ -233,6 +261,28 @@ public final class Replication implements AutoCloseable {
     /// REPLICAOF host port. The data is kept until the primary has decided between a partial and a full sync.
     public void follow(String primaryHost, int primaryPort) {
         follow(new Primary(primaryHost, primaryPort), Optional.empty(), true);
+    }
+
+    /// Follows the primary of the configuration, at startup. Unlike REPLICAOF, this does not accept the loss of restored data.
+    public void resume(String primaryHost, int primaryPort) {
+        boolean restored = log().backlogActive() && !isDiverged();
+        follow(primaryHost, primaryPort);
+        if (restored) {
+            olderPrimary.loaded(history().id(), log().offset());
+        }
+    }
+
+    /// REPLICAOF with the address of the current primary: ends the wait after a failed sync, and accepts a refused primary.
+    ///
+    /// @return whether the primary had been refused
+    public boolean followAgain() {
+        boolean refused = isRefusingPrimary();
+        if (refused) {
+            LOG.warn("older primary accepted by REPLICAOF: its data will replace this replica's");
+            olderPrimary.acceptAny();
+        }
+        backoff.reset();
+        return refused;
     }
 
     /// Follows the primary that the cluster names, and no other node that answers at its address.
@@ -253,6 +303,8 @@ public final class Replication implements AutoCloseable {
         log().follow();
         waits.cancelAll();
         closeLink("primary changed");
+        backoff.reset();
+        olderPrimary.acceptAny();
         if (!sameShard) {
             age.dataGone();
         } else if (wasPrimary) {
@@ -276,7 +328,12 @@ public final class Replication implements AutoCloseable {
         primary = null;
         closeLink("node became a primary");
         host.primaryChanged(primary());
-        if (forgetHistory) {
+        backoff.reset();
+        olderPrimary.acceptAny();
+        if (isDiverged()) {
+            LOG.error("promoted with diverged data: writes of the former primary are missing");
+        }
+        if (forgetHistory || isDiverged()) {
             state.startAnew();
         } else {
             state.promoted();
@@ -296,7 +353,7 @@ public final class Replication implements AutoCloseable {
             return;
         }
         PsyncRequest request =
-                forgetHistory
+                forgetHistory || isDiverged()
                         ? PsyncRequest.NOTHING
                         : PsyncRequest.after(history().id(), log().offset());
         if (failover.isUnderWay()) {
@@ -540,6 +597,9 @@ public final class Replication implements AutoCloseable {
         if (current != null) {
             current.tick(nowMs);
         }
+        if (linkState() == LinkState.CONNECTED) {
+            backoff.linkStillUp(nowMs);
+        }
         for (ReplicationCron.Duty duty : cron.tick(nowMs, config, view(nowMs))) {
             perform(duty);
         }
@@ -568,7 +628,11 @@ public final class Replication implements AutoCloseable {
                     feeds.keepAlive(replica);
             case ReplicationCron.Duty.DropReplica(ReplicaProgress replica) -> feeds.drop(replica);
             case ReplicationCron.Duty.DropBacklog() -> state.dropBacklog();
-            case ReplicationCron.Duty.Connect() -> connect();
+            case ReplicationCron.Duty.Connect() -> {
+                if (backoff.remainingMs(host.nowMs()) == 0) {
+                    connect();
+                }
+            }
             case ReplicationCron.Duty.SendAck() -> {
                 if (link != null) {
                     link.sendAck();
@@ -605,10 +669,55 @@ public final class Replication implements AutoCloseable {
                 }
                 if (entered == LinkState.CONNECTED) {
                     lastLinkFailure = "";
+                    backoff.linkUp(host.nowMs());
+                    olderPrimary.continued(history().id(), log().offset());
                     forgetHistory = false;
                 }
                 host.linkChanged(entered);
             }
+        }
+
+        @Override
+        public boolean acceptsFullSync(PsyncHandshake.Action.FullSync offer) {
+            if (primaryId.isPresent() || !host.hasKeys()) {
+                // In a cluster the election decides whose data counts.
+                olderPrimary.acceptAny();
+            }
+            boolean known = olderPrimary.isDetected();
+            if (!olderPrimary.lacksWrites(
+                    offer.id().orElse(null), offer.offset(), offer.sharedOffset())) {
+                return true;
+            }
+            if (!known) {
+                stats().olderPrimaries++;
+            }
+            LOG.error(
+                    "primary has older data: it may lack writes that this replica has, as after a"
+                            + " restart from an older file. {} last_write_offset={} primary={}",
+                    config.refusesOlderPrimary()
+                            ? "This replica keeps its data. Run REPLICAOF NO ONE here to serve it,"
+                                    + " or REPLICAOF with the same address to accept the loss."
+                            : "The full sync DELETES them here. Set replica-refuse-older-primary"
+                                    + " to prevent that.",
+                    olderPrimary.lastWriteOffset(),
+                    primary);
+            return !config.refusesOlderPrimary();
+        }
+
+        @Override
+        public void onDiverged(String reason) {
+            state.diverged();
+            stats().divergences++;
+            backoff.failed(host.nowMs());
+            LOG.error(
+                    "replica diverged: it could not apply a write of its primary. It acknowledges"
+                            + " nothing and cannot be elected until a full sync has repaired it"
+                            + " offset={} retry_in_ms={} reason=\"{}\"",
+                    log().offset(),
+                    backoff.remainingMs(host.nowMs()),
+                    reason);
+            feeds.closeAll();
+            host.diverged();
         }
 
         @Override
@@ -619,11 +728,13 @@ public final class Replication implements AutoCloseable {
         @Override
         public void onDataGone(ReplicaLink from) {
             age.dataGone();
+            olderPrimary.acceptAny();
         }
 
         @Override
         public void onDataLoaded(ReplicaLink from) {
             age.dataLoaded(from.heardMs());
+            olderPrimary.loaded(history().id(), log().offset());
             forgetHistory = false;
         }
 
@@ -645,8 +756,18 @@ public final class Replication implements AutoCloseable {
             if (from.wasUp()) {
                 age.linkLost(from.heardMs());
             }
+            if (from.lastWriteOffset() != ReplicaLink.NO_WRITE) {
+                olderPrimary.written(from.lastWriteOffset());
+            }
             if (from == link) {
-                if (!reason.equals(lastLinkFailure)) {
+                if (from.isFullSyncUnfinished()) {
+                    backoff.failed(host.nowMs());
+                    LOG.warn(
+                            "full sync failed failures={} retry_in_ms={} reason={}",
+                            backoff.failures(),
+                            backoff.remainingMs(host.nowMs()),
+                            reason);
+                } else if (!reason.equals(lastLinkFailure)) {
                     // Attempts are repeated every second; the same failure is logged only once.
                     lastLinkFailure = reason;
                     LOG.warn("link to the primary lost reason={}", reason);

@@ -18,6 +18,7 @@ import java.util.Optional;
 /// @param password `masterauth`
 /// @param listeningPort port announced to the primary (`replica-announce-port`, else `port`)
 /// @param announceIp `replica-announce-ip`
+/// @param refusesOlderPrimary `replica-refuse-older-primary`
 public record ReplicationConfig(
         long timeoutMs,
         long pingPeriodMs,
@@ -30,7 +31,8 @@ public record ReplicationConfig(
         Optional<String> user,
         Optional<String> password,
         int listeningPort,
-        Optional<String> announceIp) {
+        Optional<String> announceIp,
+        boolean refusesOlderPrimary) {
 
     /// {@return Redis 7.0's defaults for a node that listens on `port`}
     public static ReplicationConfig defaults(int port) {
@@ -46,7 +48,8 @@ public record ReplicationConfig(
                 Optional.empty(),
                 Optional.empty(),
                 port,
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     /// {@return a copy with other settings for snapshots}
@@ -63,7 +66,8 @@ public record ReplicationConfig(
                 user,
                 password,
                 listeningPort,
-                announceIp);
+                announceIp,
+                refusesOlderPrimary);
     }
 
     /// {@return a copy with other times}
@@ -80,7 +84,8 @@ public record ReplicationConfig(
                 user,
                 password,
                 listeningPort,
-                announceIp);
+                announceIp,
+                refusesOlderPrimary);
     }
 
     PsyncHandshake.Identity identity() {

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// What replication needs from the node it belongs to.
 ///
@@ -52,7 +53,15 @@ public interface ReplicationHost {
 
     /// Executes one command of the primary's stream with the rights of the primary: exempt from read-only, ACL, maxmemory and
     /// size limits, and with expired keys still visible. There is no reply, not even for errors.
-    void apply(int db, ReplicatedCommand command);
+    ///
+    /// @return why the command has failed, or null
+    @Nullable String apply(int db, ReplicatedCommand command);
+
+    /// {@return how many databases the node has}
+    int databases();
+
+    /// {@return whether the node has any key}
+    boolean hasKeys();
 
     /// The commands applied until [#transactionEnded()] are one transaction. They are applied in the same turn of the loop, so
     /// that no client sees half of it.
@@ -60,6 +69,13 @@ public interface ReplicationHost {
 
     /// See [#transactionStarted()].
     default void transactionEnded() {}
+
+    /// Checks that a complete file can be loaded, while the node keeps its data.
+    ///
+    /// @param onDone called on the loop, with the reason why it cannot be loaded, or empty
+    default void check(Path rdb, Consumer<Optional<String>> onDone) {
+        onDone.accept(Optional.empty());
+    }
 
     /// Empties the keyspace and loads a data set from a complete file, in slices on the loop. Until `onDone` is called, clients
     /// get `-LOADING`. The host may move the file (to `dbfilename`); otherwise it is deleted afterwards.
@@ -89,6 +105,12 @@ public interface ReplicationHost {
     /// The node has become a primary or a replica. A replica must unblock the clients that wait for something only a
     /// primary can do, with an error.
     default void roleChanged(boolean primary) {}
+
+    /// A replica has asked for a sync.
+    default void replicaAttached() {}
+
+    /// The replication id has become [ReplicationId#DIVERGED]. The append-only file must record that.
+    default void diverged() {}
 
     /// The node follows this primary from now on, or none.
     default void primaryChanged(Optional<Replication.Primary> primary) {}

@@ -19,6 +19,10 @@ public record ReplicationId(String hex) {
     /// Forty zeros, which stand for "no history". INFO shows them as `master_replid2` before the first promotion.
     public static final ReplicationId NONE = new ReplicationId("0".repeat(CHARACTERS));
 
+    /// Stands for data that lacks a write, or has part of a transaction, and so matches no offset of any history. Dumps and
+    /// append-only files carry it like any other id, so a node still knows after a restart.
+    public static final ReplicationId DIVERGED = new ReplicationId("dead".repeat(CHARACTERS / 4));
+
     public ReplicationId {
         if (!isHex(hex)) {
             throw new IllegalArgumentException("not a replication id: " + hex);

@@ -40,6 +40,19 @@ public record ReplicationInfo(
         field(text, "repl_backlog_histlen", log.backlogHistoryBytes());
     }
 
+    /// Appends the lines that Redis does not have. They come last in the section.
+    public static void writeSyncStatus(StringBuilder text, Replication replication) {
+        if (replication.isReplica()) {
+            SyncStatus status = replication.syncStatus();
+            field(text, "replica_diverged", flag(status.diverged()));
+            field(text, "replica_refusing_primary", flag(status.refusingPrimary()));
+            field(text, "master_sync_failures", status.failures());
+            field(text, "master_sync_retry_in_seconds", Math.ceilDiv(status.retryInMs(), 1000));
+        }
+        field(text, "total_divergences", replication.stats().divergences());
+        field(text, "total_older_primaries", replication.stats().olderPrimaries());
+    }
+
     private void writeLink(
             StringBuilder text, Replication replication, Replication.Primary address, long nowMs) {
         LinkState state = replication.linkState();
@@ -65,7 +78,8 @@ public record ReplicationInfo(
                     "master_link_down_since_seconds",
                     sinceMs == Replication.NEVER_UP ? -1 : seconds(nowMs - sinceMs));
         }
-        field(text, "slave_priority", priority);
+        // Sentinel never promotes a replica with priority 0.
+        field(text, "slave_priority", replication.isDiverged() ? 0 : priority);
         field(text, "slave_read_only", flag(readOnly));
         field(text, "replica_announced", flag(announced));
     }

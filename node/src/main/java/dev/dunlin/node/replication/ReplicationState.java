@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// The log, together with the history that its offsets belong to. Both sides of replication share it.
 ///
@@ -11,6 +13,9 @@ final class ReplicationState {
     private final RandomGenerator random;
     private final ReplicationStats stats = new ReplicationStats();
     private ReplicationHistory history;
+
+    /// Where the history ended when the backlog was last dropped. The data still contains its writes.
+    private @Nullable SnapshotCut dropped;
 
     ReplicationState(ReplicationLog log, RandomGenerator random) {
         this.log = log;
@@ -50,6 +55,7 @@ final class ReplicationState {
     }
 
     void dropBacklog() {
+        dropped = new SnapshotCut(history.id(), log.offset(), 0);
         history = history.backlogDropped(ReplicationId.random(random));
         log.dropBacklog();
     }
@@ -65,8 +71,29 @@ final class ReplicationState {
         log.lead();
     }
 
+    /// A write of the primary could not be applied. What was applied before it is still published under the old id.
+    void diverged() {
+        log.publish();
+        history = ReplicationHistory.startingWith(ReplicationId.DIVERGED);
+    }
+
+    /// {@return up to which offset the data contains the history `id`; empty if it is not known to contain any of it}
+    OptionalLong sharedOffset(ReplicationId id) {
+        if (id.equals(history.id())) {
+            return OptionalLong.of(log.offset());
+        }
+        if (id.equals(history.previous()) && history.forkOffset() > 0) {
+            return OptionalLong.of(history.forkOffset() - 1);
+        }
+        SnapshotCut end = dropped;
+        return end != null && id.equals(end.id())
+                ? OptionalLong.of(end.offset())
+                : OptionalLong.empty();
+    }
+
     /// The primary's data set was loaded: our data is that of the history `id` at `offset`.
     void fullSynced(ReplicationId id, long offset, int streamDb) {
+        dropped = null;
         history = history.fullSynced(id);
         log.resetTo(offset, streamDb);
         log.enableBacklog();

@@ -8,6 +8,8 @@ public final class ReplicationStats {
     long fullSyncs;
     long partialSyncs;
     long refusedPartialSyncs;
+    long divergences;
+    long olderPrimaries;
     long bytesReceived;
     long bytesSent;
 
@@ -28,6 +30,16 @@ public final class ReplicationStats {
         return refusedPartialSyncs;
     }
 
+    /// {@return how often this node could not apply a write of its primary, or started from files that lack a write}
+    public long divergences() {
+        return divergences;
+    }
+
+    /// {@return how often this node's primary came back without writes that this node had}
+    public long olderPrimaries() {
+        return olderPrimaries;
+    }
+
     /// {@return bytes that the primary has sent}
     public long bytesReceived() {
         return bytesReceived;
@@ -43,6 +55,8 @@ public final class ReplicationStats {
         fullSyncs = 0;
         partialSyncs = 0;
         refusedPartialSyncs = 0;
+        divergences = 0;
+        olderPrimaries = 0;
         bytesReceived = 0;
         bytesSent = 0;
     }

@@ -454,7 +454,7 @@ public final class Node implements AutoCloseable, NodeServices {
                 started();
                 if (!primary.isEmpty()) {
                     int port = primary.lastIndexOf(' ');
-                    replication.follow(
+                    replication.resume(
                             primary.substring(0, port),
                             Integer.parseInt(primary.substring(port + 1)));
                 }

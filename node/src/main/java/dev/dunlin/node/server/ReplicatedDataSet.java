@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.ClientLink;
+import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.NativeCopy;
 import dev.dunlin.node.command.PropagationErrors;
@@ -14,6 +15,7 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.AppendOnlyFile;
+import dev.dunlin.node.persistence.DataSetCheck;
 import dev.dunlin.node.persistence.DataSetLoad;
 import dev.dunlin.node.persistence.DumpSaver;
 import dev.dunlin.node.persistence.LoadProgress;
@@ -83,6 +85,7 @@ final class ReplicatedDataSet implements ReplicationHost {
     private int[] lengths = new int[16];
     private @Nullable AppendOnlyFile appendOnly;
     private @Nullable DataSetLoad load;
+    private boolean warnedOfRestart;
 
     ReplicatedDataSet(
             NodeLoop loop,
@@ -183,15 +186,18 @@ final class ReplicatedDataSet implements ReplicationHost {
     }
 
     /// Runs the command in `args`, to whose reply nobody listens.
-    private void runUnread(Client client) {
+    ///
+    /// @return false if the command has not run, because it would have to wait
+    private boolean runUnread(Client client) {
         unread.begin(false);
         long mark = unread.mark();
-        runner.run(client, null, args, loop.unixMs(), unread);
+        boolean ran = runner.run(client, null, args, loop.unixMs(), unread);
         unread.rewind(mark);
+        return ran;
     }
 
     @Override
-    public void apply(int db, ReplicatedCommand command) {
+    public @Nullable String apply(int db, ReplicatedCommand command) {
         int count = command.argumentCount();
         if (count > addresses.length) {
             addresses = Arrays.copyOf(addresses, Integer.highestOneBit(count) * 2);
@@ -204,11 +210,46 @@ final class ReplicatedDataSet implements ReplicationHost {
         }
         args.bind(addresses, lengths, 0, count);
         primary.database(db);
-        runUnread(primary);
+        boolean ran = runUnread(primary);
         primary.commandEnded();
-        RespError failure = runner.failure();
-        if (failure != null) {
-            errors.report(failure, primary.lastCommand(), loop.nowMs());
+        RespError failure = ran ? runner.failure() : RespError.OOM;
+        if (failure == null) {
+            return null;
+        }
+        Command failed = primary.lastCommand();
+        errors.report(failure, failed, loop.nowMs());
+        return failed == null ? failure.toString() : failed.name() + ": " + failure;
+    }
+
+    @Override
+    public int databases() {
+        return keyspace.databases();
+    }
+
+    @Override
+    public boolean hasKeys() {
+        return !keyspace.isEmpty();
+    }
+
+    /// The append-only file ends with a mark of the new id, and is rewritten, because memory may hold part of a transaction.
+    @Override
+    public void diverged() {
+        if (appendOnly != null) {
+            appendOnly.dataSetGoes();
+        }
+    }
+
+    @Override
+    public void replicaAttached() {
+        if (!warnedOfRestart
+                && !settings.get(Directives.CLUSTER_ENABLED)
+                && !settings.get(Directives.APPEND_ONLY)
+                && settings.get(Directives.REPLICA_OF).isEmpty()) {
+            warnedOfRestart = true;
+            LOG.warn(
+                    "this primary has replicas but no append-only file: after a crash it restarts"
+                            + " with older data, which replaces the data of its replicas. Set"
+                            + " appendonly here, or replica-refuse-older-primary on the replicas");
         }
     }
 
@@ -219,6 +260,27 @@ final class ReplicatedDataSet implements ReplicationHost {
     @Override
     public long fsyncedOffset() {
         return appendOnly == null ? -1 : appendOnly.syncedOffset();
+    }
+
+    /// A node without keys has nothing to lose, and does not read the file twice.
+    @Override
+    public void check(Path rdb, Consumer<Optional<String>> onDone) {
+        if (!hasKeys()) {
+            onDone.accept(Optional.empty());
+            return;
+        }
+        RdbLimits limits = limits();
+        background.execute(() -> {
+            Optional<String> problem = DataSetCheck.problem(rdb, limits);
+            loop.offer(() -> {
+                loop.turn();
+                onDone.accept(problem);
+            });
+        });
+    }
+
+    private RdbLimits limits() {
+        return new RdbLimits(RdbLimits.STRING_BYTES_MAX, keyspace.databases(), true);
     }
 
     @Override
@@ -238,7 +300,7 @@ final class ReplicatedDataSet implements ReplicationHost {
                         loop,
                         loader,
                         progress,
-                        new RdbLimits(RdbLimits.STRING_BYTES_MAX, keyspace.databases(), true),
+                        limits(),
                         background,
                         keeping(rdb),
                         result -> {

@@ -28,6 +28,7 @@ public final class ReplicationSettings {
         Directives.MASTER_AUTH,
         Directives.REPLICA_ANNOUNCE_IP,
         Directives.REPLICA_ANNOUNCE_PORT,
+        Directives.REPLICA_REFUSE_OLDER_PRIMARY,
         Directives.PORT,
         NetworkDirectives.TLS_PORT,
         NetworkDirectives.TLS_REPLICATION
@@ -53,7 +54,8 @@ public final class ReplicationSettings {
                 some(settings.get(Directives.MASTER_USER)),
                 some(settings.get(Directives.MASTER_AUTH)),
                 announcedPort == 0 ? listeningPort(settings) : announcedPort,
-                some(settings.get(Directives.REPLICA_ANNOUNCE_IP)));
+                some(settings.get(Directives.REPLICA_ANNOUNCE_IP)),
+                settings.get(Directives.REPLICA_REFUSE_OLDER_PRIMARY));
     }
 
     /// {@return the port at which the primary could replicate from this node}

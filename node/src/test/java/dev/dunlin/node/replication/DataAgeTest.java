@@ -65,6 +65,24 @@ class DataAgeTest {
     }
 
     @Test
+    void givenAWriteThatFails_whenAskedForAnElection_thenTheDataCountsForNothing()
+            throws Exception {
+        try (var primary = new ScriptedPrimary();
+                var node = new FakeNode(directory, FakeNode.config())) {
+            node.run(replication -> replication.follow("127.0.0.1", primary.port()));
+            try (var connection = primary.acceptPsync()) {
+                connection.next();
+                connection.send(fullSync);
+                connection.expect("REPLCONF ACK 100");
+                connection.send(RespText.resp("SELECT", "16"));
+                Await.until("diverged", () -> node.on(() -> node.replication().isDiverged()));
+            }
+            assertThat(node.on(() -> node.replication().hasData())).isFalse();
+            assertThat(node.on(() -> node.replication().dataOffset())).isZero();
+        }
+    }
+
+    @Test
     void givenDataOfAnotherShard_whenFollowing_thenItCountsForNothing() throws Exception {
         try (var primary = new ScriptedPrimary();
                 var node = new FakeNode(directory, FakeNode.config())) {

@@ -266,7 +266,7 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
     }
 
     @Override
-    public void apply(int db, ReplicatedCommand command) {
+    public @Nullable String apply(int db, ReplicatedCommand command) {
         List<String> words = new ArrayList<>();
         for (int i = 0; i < command.argumentCount(); i++) {
             words.add(command.text(i));
@@ -284,6 +284,17 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
         } else {
             throw new IllegalStateException("not known here: " + words);
         }
+        return null;
+    }
+
+    @Override
+    public int databases() {
+        return 16;
+    }
+
+    @Override
+    public boolean hasKeys() {
+        return data.values().stream().anyMatch(keys -> !keys.isEmpty());
     }
 
     @Override

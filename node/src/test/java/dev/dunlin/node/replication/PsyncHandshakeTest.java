@@ -43,7 +43,7 @@ class PsyncHandshakeTest {
                         case Action.SendCommand(List<String> words) ->
                                 "> " + String.join(" ", words);
                         case Action.SendInline(String line) -> "> inline " + line;
-                        case Action.FullSync(Optional<ReplicationId> id, long offset) ->
+                        case Action.FullSync(Optional<ReplicationId> id, long offset, var _) ->
                                 "full " + id.map(ReplicationId::hex).orElse("?") + " " + offset;
                         case Action.PartialSync(Optional<ReplicationId> id) ->
                                 "partial " + id.map(ReplicationId::hex).orElse("same");

@@ -118,7 +118,8 @@ class ReplicaLinkInteropTest {
                             Optional.empty(),
                             Optional.of("secret"),
                             7_777,
-                            Optional.of("10.1.2.3"));
+                            Optional.of("10.1.2.3"),
+                            false);
             try (var node = new FakeNode(directory, withPassword)) {
                 follow(node, redis);
                 redis.call("AUTH", "secret");

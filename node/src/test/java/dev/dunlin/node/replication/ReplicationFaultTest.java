@@ -303,7 +303,8 @@ class ReplicationFaultTest {
                         defaults.user(),
                         defaults.password(),
                         0,
-                        defaults.announceIp());
+                        defaults.announceIp(),
+                        false);
         try (var node = new FakeNode(directory, tight);
                 var lazy = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
             lazy.getOutputStream().write(resp("PSYNC", "?", "-1").getBytes(ISO_8859_1));

@@ -41,7 +41,7 @@ class PropagationErrorsTest {
     }
 
     @Test
-    void givenDifferentData_whenACommandOfThePrimaryFails_thenItIsCountedAndTheNextOnesRun()
+    void givenDifferentData_whenACommandOfThePrimaryFails_thenItIsCountedAndAFullSyncRepairsIt()
             throws Exception {
         try (Node primary = primary();
                 Node replica = pair(primary, "ignore")) {
@@ -49,10 +49,11 @@ class PropagationErrorsTest {
             TestNodes.ask(primary, "SET", "after", "1");
 
             TestNodes.await(
-                    "the next command has run",
+                    "the next write has arrived",
                     20,
                     () -> TestNodes.ask(replica, "GET", "after").equals("$1"));
             assertThat(TestNodes.info(replica, "unexpected_error_replies")).isEqualTo("1");
+            assertThat(TestNodes.ask(replica, "LLEN", "k")).isEqualTo(":1");
         }
     }
 

@@ -73,7 +73,8 @@ public final class ReplicationCommands {
         int port = args.intAt(2, 0, 65535, INVALID_PORT);
         String host = args.text(1);
         if (replication.primary().equals(Optional.of(new Replication.Primary(host, port)))) {
-            reply.simple("OK Already connected to specified master");
+            reply.simple(
+                    replication.followAgain() ? "OK" : "OK Already connected to specified master");
             return;
         }
         replication.follow(host, port);

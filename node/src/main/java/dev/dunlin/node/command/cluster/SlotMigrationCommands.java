@@ -204,6 +204,12 @@ final class SlotMigrationCommands {
 
     /// `SYNCSLOTS IMPORT SOURCE id TARGET id NAME name SLOTSRANGE first last ...`, then `PREPARE`, then `TAKE`
     static void syncSlots(CommandContext ctx, Args args, ReplyWriter reply) {
+        if (ctx.client().fromPrimary()) {
+            // Redis and Valkey notify their replicas of a slot migration. The keys come as ordinary
+            // writes.
+            reply.ok();
+            return;
+        }
         ClusterMember member = ClusterCommands.member(ctx);
         if (args.is(2, "establish")) {
             throw new CommandException(OF_ANOTHER_SERVER);

@@ -281,6 +281,7 @@ public final class NodeFacts implements InfoFacts {
                                 ? 0
                                 : settings.get(Directives.MIN_REPLICAS_MAX_LAG))
                 .write(text, services.replication(), ctx.clockMs());
+        ReplicationInfo.writeSyncStatus(text, services.replication());
         return text.toString();
     }
 

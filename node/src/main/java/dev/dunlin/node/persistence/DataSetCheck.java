@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.persistence;
+
+import dev.dunlin.node.persistence.rdb.LoadBatch;
+import dev.dunlin.node.persistence.rdb.LoadBatches;
+import dev.dunlin.node.persistence.rdb.LoadStep;
+import dev.dunlin.node.persistence.rdb.RdbLimits;
+import dev.dunlin.node.persistence.rdb.RdbReader;
+import dev.dunlin.node.persistence.rdb.RdbSource;
+import dev.dunlin.node.persistence.rdb.Unsupported;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// Reads an RDB file as [DataSetLoad] would, but loads nothing. A replica does that before it deletes its own data.
+///
+/// Thread: a background thread; it blocks. Memory: one batch.
+public final class DataSetCheck {
+    private static final int BATCH_BYTES_MAX = 256 * 1024;
+    private static final int BATCH_STEPS_MAX = 1024;
+
+    private DataSetCheck() {}
+
+    /// {@return why the file cannot be loaded; empty if it can} A key that comes twice is found only by the load.
+    public static Optional<String> problem(Path file, RdbLimits limits) {
+        try (InputStream input = Files.newInputStream(file);
+                var reader = new RdbReader(RdbSource.of(input, Files.size(file)), limits)) {
+            var batches = new LoadBatches(reader, BATCH_BYTES_MAX, BATCH_STEPS_MAX);
+            LoadBatch batch;
+            do {
+                batch = batches.next();
+                batch.release();
+                for (LoadStep step : batch.steps()) {
+                    if (step instanceof LoadStep.ModuleValue(LoadStep.Key key, String module)) {
+                        return Optional.of(Unsupported.module(module).message(key.name()));
+                    }
+                }
+            } while (!batch.last());
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.await;
+import static dev.dunlin.node.server.TestNodes.info;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dunlin.clusterbus.testkit.Ports;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A replica that cannot apply a write of its primary.
+@Timeout(90)
+class DivergedReplicaTest {
+    @TempDir private Path dir;
+
+    private final List<Node> nodes = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(Node::close);
+    }
+
+    private Node start(String name, String... directives) throws Exception {
+        List<String> all = new ArrayList<>(List.of("repl-diskless-sync-delay", "0", "save", ""));
+        all.addAll(List.of(directives));
+        Node node = TestNodes.start(dir.resolve(name), all.toArray(String[]::new));
+        nodes.add(node);
+        node.ready().get(30, TimeUnit.SECONDS);
+        return node;
+    }
+
+    private static void awaitField(Node node, String field, String value) {
+        await(field + " is " + value, 30, () -> info(node, field).equals(value));
+    }
+
+    private Node replicaOf(Node primary, String name, String... directives) throws Exception {
+        List<String> all =
+                new ArrayList<>(
+                        List.of(
+                                "replicaof",
+                                "127.0.0.1 " + primary.port(),
+                                "replica-read-only",
+                                "no"));
+        all.addAll(List.of(directives));
+        return start(name, all.toArray(String[]::new));
+    }
+
+    /// Makes RPUSH to `k` fail on the replica, and delays the full sync that would repair it.
+    private static void prepareFailure(Node primary, Node replica) {
+        awaitField(replica, "master_link_status", "up");
+        ask(replica, "SET", "k", "not a list");
+        ask(primary, "CONFIG", "SET", "repl-diskless-sync-delay", "1000");
+    }
+
+    private static void repair(Node primary, Node replica) {
+        ask(primary, "CONFIG", "SET", "repl-diskless-sync-delay", "0");
+        awaitField(replica, "master_link_status", "up");
+        assertThat(info(replica, "replica_diverged")).isEqualTo("0");
+        assertThat(ask(replica, "LRANGE", "k", "0", "-1")).isEqualTo("[$1]");
+    }
+
+    @Test
+    void givenAFailureInsideATransaction_whenThePrimaryWaits_thenNoReplicaCountsUntilTheRepair()
+            throws Exception {
+        Node primary = start("primary");
+        Node replica = replicaOf(primary, "replica");
+        awaitField(replica, "master_link_status", "up");
+        Node second = replicaOf(replica, "second");
+        awaitField(second, "master_link_status", "up");
+        prepareFailure(primary, replica);
+
+        try (var c = new RawConnection(primary.port())) {
+            c.call("MULTI");
+            c.call("SET", "before", "1");
+            c.call("RPUSH", "k", "1");
+            c.call("EXEC");
+            assertThat(c.call("WAIT", "1", "300")).isEqualTo(":0");
+        }
+
+        awaitField(replica, "replica_diverged", "1");
+        assertThat(info(replica, "slave_priority")).isEqualTo("0");
+        assertThat(info(replica, "total_divergences")).isEqualTo("1");
+        awaitField(second, "master_link_status", "down");
+        ask(primary, "CONFIG", "SET", "min-replicas-to-write", "1");
+        await(
+                "writes are refused",
+                30,
+                () -> ask(primary, "DEL", "none").startsWith("-NOREPLICAS"));
+
+        repair(primary, replica);
+        await("its replica has it too", 30, () -> ask(second, "LLEN", "k").equals(":1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"yes", "no"})
+    void givenADivergedReplica_whenItRestartsFromItsFiles_thenItNeedsAFullSync(String appendOnly)
+            throws Exception {
+        Node primary = start("primary");
+        Node replica = replicaOf(primary, "replica", "appendonly", appendOnly);
+        prepareFailure(primary, replica);
+        TestNodes.awaitRewritten(replica);
+        ask(primary, "RPUSH", "k", "1");
+        awaitField(replica, "replica_diverged", "1");
+        assertThat(ask(replica, "SAVE")).isEqualTo("+OK");
+        replica.close();
+
+        Node restarted = replicaOf(primary, "replica", "appendonly", appendOnly);
+
+        assertThat(info(restarted, "replica_diverged")).isEqualTo("1");
+        repair(primary, restarted);
+        assertThat(info(primary, "sync_partial_ok")).isEqualTo("0");
+    }
+
+    @Test
+    void givenAReplicaWithFewerDatabases_whenAHigherOneIsWritten_thenItKeepsItsDataAndBacksOff()
+            throws Exception {
+        Node primary = start("primary");
+        ask(primary, "SET", "old", "1");
+        Node replica = replicaOf(primary, "replica", "databases", "2");
+        awaitField(replica, "master_link_status", "up");
+
+        try (var c = new RawConnection(primary.port())) {
+            c.call("SELECT", "5");
+            c.call("SET", "k", "v");
+            assertThat(c.call("WAIT", "1", "300")).isEqualTo(":0");
+        }
+
+        awaitField(replica, "master_sync_failures", "2");
+        assertThat(info(replica, "replica_diverged")).isEqualTo("1");
+        assertThat(ask(replica, "GET", "old")).isEqualTo("$1");
+        ask(replica, "REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
+        assertThat(Integer.parseInt(info(replica, "master_sync_failures"))).isLessThan(2);
+    }
+
+    private void writeAppendOnlyFile(String... commands) throws Exception {
+        var text = new StringBuilder();
+        for (String command : commands) {
+            String[] words = command.split(" ", -1);
+            text.append('*').append(words.length).append("\r\n");
+            for (String word : words) {
+                text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+            }
+        }
+        Path files = Files.createDirectories(dir.resolve("node/appendonlydir"));
+        Files.writeString(files.resolve("appendonly.aof.1.incr.aof"), text);
+        Files.writeString(
+                files.resolve("appendonly.aof.manifest"),
+                "file appendonly.aof.1.incr.aof seq 1 type i\n");
+    }
+
+    @Test
+    void givenNoticesOfASlotMigration_whenApplied_thenTheyAreNoFailures() throws Exception {
+        writeAppendOnlyFile(
+                "CLUSTER SYNCSLOTS FINISH STATE success NAME x",
+                "CLUSTER SYNCSLOTS CONF ASM-TASK x",
+                "SET k v");
+
+        Node node = start("node", "appendonly", "yes");
+
+        assertThat(ask(node, "GET", "k")).isEqualTo("$v");
+        assertThat(info(node, "unexpected_error_replies")).isEqualTo("0");
+    }
+
+    @Test
+    void givenACommandThatFailsInTheAppendOnlyFile_whenAReplicaStarts_thenItIsDiverged()
+            throws Exception {
+        writeAppendOnlyFile("SET k v", "MULTI", "RPUSH k 1", "EXEC", "SET after 1");
+
+        Node node = start("node", "appendonly", "yes", "replicaof", "127.0.0.1 " + Ports.free());
+
+        assertThat(ask(node, "GET", "after")).isEqualTo("$1");
+        assertThat(info(node, "replica_diverged")).isEqualTo("1");
+        assertThat(info(node, "total_divergences")).isEqualTo("1");
+    }
+
+    @Test
+    void givenAMissingDatabaseInTheAppendOnlyFile_whenStarted_thenItsKeysDoNotLandInAnother()
+            throws Exception {
+        writeAppendOnlyFile("SELECT 5", "SET k v");
+
+        assertThatThrownBy(() -> start("node", "appendonly", "yes", "databases", "2"))
+                .hasMessageContaining("raise 'databases'");
+    }
+}

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import static dev.dunlin.node.server.TestNodes.ask;
+import static dev.dunlin.node.server.TestNodes.await;
+import static dev.dunlin.node.server.TestNodes.info;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A standalone primary comes back with less data than its replica has.
+@Timeout(90)
+class OlderPrimaryTest {
+    @TempDir private Path dir;
+
+    private final List<Node> nodes = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(Node::close);
+    }
+
+    private Node start(String name, String... directives) throws Exception {
+        List<String> all = new ArrayList<>(List.of("repl-diskless-sync-delay", "0", "save", ""));
+        all.addAll(List.of(directives));
+        Node node = TestNodes.start(dir.resolve(name), all.toArray(String[]::new));
+        nodes.add(node);
+        node.ready().get(30, TimeUnit.SECONDS);
+        return node;
+    }
+
+    private static void awaitField(Node node, String field, String value) {
+        await(field + " is " + value, 30, () -> info(node, field).equals(value));
+    }
+
+    private Node replicaOf(String port, String refuses) throws Exception {
+        return start(
+                "replica",
+                "replicaof",
+                "127.0.0.1 " + port,
+                "replica-refuse-older-primary",
+                refuses);
+    }
+
+    private static void writeReplicated(Node primary, Node replica, String key) {
+        awaitField(replica, "master_link_status", "up");
+        ask(primary, "SET", key, "1");
+        await("it is replicated", 30, () -> ask(replica, "GET", key).equals("$1"));
+    }
+
+    /// Starts the primary again, and takes its offset past the replica's before the replica can log in.
+    private Node restartAndWrite(String name, String port) throws Exception {
+        Node restarted = start(name, "port", port, "requirepass", "closed");
+        try (var c = new RawConnection(restarted.port())) {
+            c.call("AUTH", "closed");
+            c.call("SET", "new", "x".repeat(100_000));
+            c.call("CONFIG", "SET", "requirepass", "");
+        }
+        return restarted;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"primary", "empty"})
+    void givenTheDirective_whenThePrimaryComesBackOlder_thenTheReplicaRefusesUntilToldToFollow(
+            String restartsFrom) throws Exception {
+        Node primary = start("primary");
+        String port = Integer.toString(primary.port());
+        Node replica = replicaOf(port, "yes");
+        writeReplicated(primary, replica, "saved");
+        ask(primary, "SAVE");
+        writeReplicated(primary, replica, "unsaved");
+        primary.close();
+
+        restartAndWrite(restartsFrom, port);
+
+        awaitField(replica, "replica_refusing_primary", "1");
+        assertThat(ask(replica, "MGET", "saved", "unsaved")).isEqualTo("[$1 $1]");
+
+        ask(replica, "SAVE");
+        replica.close();
+        Node restarted = replicaOf(port, "yes");
+        awaitField(restarted, "replica_refusing_primary", "1");
+        assertThat(ask(restarted, "GET", "unsaved")).isEqualTo("$1");
+
+        assertThat(ask(restarted, "REPLICAOF", "127.0.0.1", port)).isEqualTo("+OK");
+        awaitField(restarted, "master_link_status", "up");
+        assertThat(ask(restarted, "EXISTS", "unsaved")).isEqualTo(":0");
+        assertThat(ask(restarted, "EXISTS", "new")).isEqualTo(":1");
+    }
+
+    @Test
+    void givenTheDefault_whenThePrimaryComesBackEmpty_thenTheReplicaCountsItAndFollows()
+            throws Exception {
+        Node primary = start("primary");
+        String port = Integer.toString(primary.port());
+        Node replica = replicaOf(port, "no");
+        writeReplicated(primary, replica, "k");
+        primary.close();
+
+        start("empty", "port", port);
+
+        await("it follows", 30, () -> ask(replica, "DBSIZE").equals(":0"));
+        assertThat(info(replica, "total_older_primaries")).isEqualTo("1");
+    }
+
+    @Test
+    void givenTheDirective_whenAFullSyncLosesNothingOrIsOrdered_thenTheReplicaFollows()
+            throws Exception {
+        Node primary = start("primary");
+        String port = Integer.toString(primary.port());
+        Node replica = replicaOf(port, "yes");
+        writeReplicated(primary, replica, "k");
+        ask(replica, "CONFIG", "SET", "masterauth", "wrong");
+        ask(replica, "CLIENT", "KILL", "TYPE", "master");
+        ask(primary, "SET", "missed", "1");
+        ask(primary, "SAVE");
+        primary.close();
+
+        Node restarted = start("primary", "port", port);
+        ask(replica, "CONFIG", "SET", "masterauth", "");
+
+        await("it follows", 30, () -> ask(replica, "GET", "missed").equals("$1"));
+        assertThat(info(restarted, "sync_full")).isEqualTo("1");
+
+        Node other = start("other");
+        ask(replica, "REPLICAOF", "127.0.0.1", Integer.toString(other.port()));
+        await("it follows the other", 30, () -> ask(replica, "DBSIZE").equals(":0"));
+        assertThat(info(replica, "total_older_primaries")).isEqualTo("0");
+    }
+}
