@@ -102,6 +102,13 @@ public final class Load {
                             input.read(new Replay(trial, input, survey), phase);
                             return survey.slots();
                         });
+        long inexact = trial.tally().inexactStreams().sum();
+        if (inexact > 0) {
+            progress.note(
+                    "warning: streams that are rebuilt with commands lose pending entries whose messages were deleted or trimmed; this may affect "
+                            + inexact
+                            + " of them");
+        }
         for (int i = 0; i < slots.size(); i++) {
             for (int j = 0; j < i; j++) {
                 // Nothing tells whose value is newer, and the DEL of a slot's old owner would

@@ -161,7 +161,9 @@ public final class Replay {
             bytes += part.bytes();
         }
         reader.dropPayload();
-        commands.stream(key, taken, parts);
+        if (commands.stream(key, taken, parts)) {
+            pass.tally().inexactStreams().increment();
+        }
     }
 
     private void restore(byte[] key, RdbReader reader) throws IOException {

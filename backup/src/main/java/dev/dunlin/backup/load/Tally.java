@@ -10,13 +10,21 @@ import java.util.concurrent.atomic.LongAdder;
 /// @param ofClients those commands that no expiry can have caused
 /// @param expired keys that were left out because their time had passed
 /// @param skipped keys and commands that the options leave out
+/// @param inexactStreams streams that were rebuilt by commands, and may lack pending entries
 public record Tally(
         LongAdder keys,
         LongAdder commands,
         LongAdder ofClients,
         LongAdder expired,
-        LongAdder skipped) {
+        LongAdder skipped,
+        LongAdder inexactStreams) {
     Tally() {
-        this(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder());
+        this(
+                new LongAdder(),
+                new LongAdder(),
+                new LongAdder(),
+                new LongAdder(),
+                new LongAdder(),
+                new LongAdder());
     }
 }

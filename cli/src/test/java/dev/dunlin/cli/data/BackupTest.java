@@ -63,7 +63,10 @@ class BackupTest {
                 "for i=1,100 do redis.call('XADD',KEYS[1],'*','f',string.rep('x',100000)) end",
                 1,
                 "events");
-        three.run("XGROUP CREATE events g 0", "XREADGROUP GROUP g c COUNT 2 STREAMS events >");
+        three.run(
+                "XGROUP CREATE events g 0",
+                "XREADGROUP GROUP g c COUNT 3 STREAMS events >",
+                "XTRIM events MAXLEN 99");
         three.each("SELECT", 1);
         three.run("SET other 1");
         three.each("SELECT", 0);
@@ -77,7 +80,8 @@ class BackupTest {
         three.empty();
 
         for (Flock target : List.of(three, five)) {
-            target.clusterctl(0, "restore", place);
+            assertThat(target.clusterctl(0, "restore", place))
+                    .contains("lose pending entries whose messages were deleted or trimmed");
 
             assertThat(target.contents()).containsAllEntriesOf(before);
             for (int i = 0; i < acknowledged; i++) {

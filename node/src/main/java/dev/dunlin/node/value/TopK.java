@@ -221,6 +221,11 @@ public final class TopK extends SketchValue {
         return child + 1 < k && count(child) > count(child + 1) ? child + 1 : child;
     }
 
+    /// {@return how much Java heap it takes at most to add items with so many bytes} The names of all leaders are rearranged there.
+    public long heapBytesToAdd(long itemBytes) {
+        return 4 * (bytes() - names() + itemBytes);
+    }
+
     /// Puts the names into the order of the leaders.
     ///
     /// @param order the former position of each leader

@@ -1,10 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.persistence.rdb.RdbLimits;
+import dev.dunlin.node.persistence.rdb.RdbReader;
+import dev.dunlin.node.persistence.rdb.RdbRecord;
+import dev.dunlin.node.persistence.rdb.RdbSource;
+import dev.dunlin.node.persistence.rdb.RdbValue;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -18,13 +28,13 @@ class HugeElementsTest {
 
     @TempDir private Path dir;
 
-    private ServerProcess start() throws IOException {
+    private ServerProcess start(String directMemory) throws IOException {
         var node =
                 new ServerProcess(
                         ServerProcess.Kind.DUNLIN,
                         List.of(
                                 "-Xmx32m",
-                                "-XX:MaxDirectMemorySize=1g",
+                                "-XX:MaxDirectMemorySize=" + directMemory,
                                 "-XX:+ExitOnOutOfMemoryError"),
                         dir,
                         1000,
@@ -72,6 +82,25 @@ class HugeElementsTest {
                 .noneMatch(reply -> reply.startsWith("-"));
     }
 
+    private static void assertRefusesWhatNeedsTheHeap(ServerProcess node) {
+        String huge = "x".repeat(ELEMENT_BYTES);
+        ask(node, "TOPK.RESERVE top 2");
+        assertThat(
+                        List.of(
+                                node.ask("SET", huge, "1"),
+                                node.ask("TOPK.ADD", "top", huge),
+                                node.ask("XGROUP", "CREATE", "pending", huge, "0"),
+                                node.ask(
+                                        "XREADGROUP",
+                                        "GROUP",
+                                        "g",
+                                        huge,
+                                        "STREAMS",
+                                        "pending",
+                                        ">")))
+                .allMatch(reply -> reply.startsWith("-ERR") && reply.contains("DUNLIN_HEAP"));
+    }
+
     private static List<String> contents(ServerProcess node) {
         return Stream.of(
                         "DEBUG DIGEST-VALUE " + KEYS,
@@ -89,9 +118,10 @@ class HugeElementsTest {
     @Test
     void givenASmallHeap_whenHugeElementsAreReplicatedMigratedAndLoaded_thenTheyStayTheSame()
             throws Exception {
-        try (var first = start();
-                var second = start()) {
+        try (var first = start("1g");
+                var second = start("1g")) {
             fill(first);
+            assertRefusesWhatNeedsTheHeap(first);
             List<String> contents = contents(first);
             assertThat(contents).contains("[:1 :0]", "[:4000000000000]");
 
@@ -118,6 +148,49 @@ class HugeElementsTest {
                                     header.substring("[:1 $".length(), header.length() - 1)))
                     .isEqualTo("+OK");
             assertThat(ask(first, "BF.INFO copy")).isEqualTo(ask(first, "BF.INFO bloom"));
+        }
+    }
+
+    /// A snapshot keeps at most a quarter of the direct memory of old data: here 16 MB.
+    @Test
+    void
+            givenAFilterLargerThanASnapshotMayKeep_whenItChangesDuringAFullSync_thenItsOldStateArrives()
+                    throws Exception {
+        try (var node = start("64m");
+                var client = new RawConnection(node.port());
+                var replica = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+            // This fills the socket, so that the snapshot waits before it gets to database 1.
+            client.call("SETRANGE", "filler", "12000000", "x");
+            client.call("SELECT", "1");
+            client.call("BF.RESERVE", "bloom", "0.01", "25000000");
+            client.call("BF.ADD", "bloom", "before");
+            replica.setSoTimeout(60_000);
+            replica.getOutputStream().write("REPLCONF capa eof\r\nPSYNC ? -1\r\n".getBytes(UTF_8));
+            InputStream in = replica.getInputStream();
+            skipPast(in, '$');
+            skipPast(in, '\n');
+
+            assertThat(client.call("BF.ADD", "bloom", "after")).isEqualTo(":1");
+
+            List<Long> itemsInFilters = new ArrayList<>();
+            try (var reader =
+                    new RdbReader(RdbSource.of(in, Integer.MAX_VALUE), RdbLimits.DEFAULT)) {
+                for (RdbRecord next = reader.next();
+                        !(next instanceof RdbRecord.End);
+                        next = reader.next()) {
+                    if (next instanceof RdbRecord.Entry entry
+                            && entry.value() instanceof RdbValue.Sketch sketch) {
+                        itemsInFilters.add(sketch.bytes().view().getLong(1));
+                    }
+                }
+            }
+            assertThat(itemsInFilters).containsExactly(1L);
+        }
+    }
+
+    private static void skipPast(InputStream in, char mark) throws IOException {
+        for (int next = in.read(); next != mark; next = in.read()) {
+            assertThat(next).as("the end of the connection").isNotNegative();
         }
     }
 }

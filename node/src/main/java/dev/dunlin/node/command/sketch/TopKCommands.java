@@ -11,6 +11,7 @@ import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -87,12 +88,22 @@ public final class TopKCommands {
 
     private static void add(CommandContext ctx, Args args, ReplyWriter reply) {
         Sketches.requireCount(args, 3, Integer.MAX_VALUE);
-        TopK value = open(ctx, args, ctx.write(args, 1));
+        TopK value = openToAdd(ctx, args);
         reply.array(args.count() - 2);
         for (int i = 2; i < args.count(); i++) {
             add(value, args, i, 1, reply);
         }
         ctx.changed(args, 1);
+    }
+
+    private static TopK openToAdd(CommandContext ctx, Args args) {
+        TopK value = open(ctx, args, ctx.write(args, 1));
+        long itemBytes = 0;
+        for (int i = 2; i < args.count(); i++) {
+            itemBytes += args.bytes(i);
+        }
+        HeapRoom.require(value.heapBytesToAdd(itemBytes));
+        return value;
     }
 
     private static void add(TopK value, Args args, int item, int increment, ReplyWriter reply) {
@@ -110,7 +121,7 @@ public final class TopKCommands {
         if (args.count() % 2 != 0) {
             throw Sketches.wrongCount(args);
         }
-        TopK value = open(ctx, args, ctx.write(args, 1));
+        TopK value = openToAdd(ctx, args);
         int end = 2;
         while (end < args.count() && isIncrement(args, end + 1)) {
             end += 2;

@@ -86,6 +86,7 @@ public final class StreamClaimCommands {
     }
 
     static void xclaim(CommandContext ctx, Args args, ReplyWriter reply) {
+        Streams.requireLoadableName(ctx, args, 3);
         StreamValue stream = Streams.read(ctx, args, 1);
         int group = findGroup(stream, args);
         if (stream == null || group == StreamGroups.MISSING) {
@@ -245,6 +246,7 @@ public final class StreamClaimCommands {
     }
 
     static void xautoclaim(CommandContext ctx, Args args, ReplyWriter reply) {
+        Streams.requireLoadableName(ctx, args, 3);
         long minIdleMs = Math.max(0, args.longAt(4, RespError.XAUTOCLAIM_MIN_IDLE));
         var id = new StreamId();
         StreamIds.parseStart(args, 5, id);

@@ -117,6 +117,7 @@ public final class StreamGroupCommands {
     }
 
     private static void create(CommandContext ctx, Args args, ReplyWriter reply) {
+        Streams.requireLoadableName(ctx, args, 3);
         Options options = Options.parse(args, true);
         StreamValue there = Streams.write(ctx, args, 2);
         if (!options.makesStream) {
@@ -182,6 +183,7 @@ public final class StreamGroupCommands {
     }
 
     private static void createConsumer(CommandContext ctx, Args args, ReplyWriter reply) {
+        Streams.requireLoadableName(ctx, args, 4);
         StreamValue stream = required(Streams.write(ctx, args, 2));
         int group = required(stream, args);
         StreamGroups groups = stream.groups();

@@ -31,7 +31,9 @@ public final class StreamReadCommands {
     static void xreadgroup(CommandContext ctx, Args args, ReplyWriter reply) {
         // The command itself is not logged, only the deliveries that it makes.
         ctx.effects().none();
-        read(ctx, args, StreamRead.parse(ctx, args, true), reply);
+        StreamRead request = StreamRead.parse(ctx, args, true);
+        Streams.requireLoadableName(ctx, args, request.consumer());
+        read(ctx, args, request, reply);
     }
 
     private static void read(CommandContext ctx, Args args, StreamRead request, ReplyWriter reply) {

@@ -3,9 +3,12 @@ package dev.dunlin.node.command.stream;
 
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.Lookup;
+import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
+import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.StreamCursor;
 import dev.dunlin.node.value.StreamId;
 import dev.dunlin.node.value.StreamIdText;
@@ -20,7 +23,23 @@ final class Streams {
     private static final Lookup<StreamValue> LOOKUP =
             new Lookup<>(ValueKind::isStream, Values::streams);
 
+    /// Names of groups and consumers pass through the Java heap when a stream is loaded, several at a time.
+    private static final long NAME_BYTES_MAX = HeapBudget.maxBytes() / 32;
+
+    private static final RespError NAME_TOO_LONG =
+            RespError.of(
+                    "ERR the name of a group or consumer is longer than "
+                            + NAME_BYTES_MAX
+                            + " bytes; shorten it, or raise DUNLIN_HEAP");
+
     private Streams() {}
+
+    /// Refuses a name for a group or consumer with which the stream could not be loaded again.
+    static void requireLoadableName(CommandContext ctx, Args args, int argument) {
+        if (args.bytes(argument) > NAME_BYTES_MAX && !ctx.client().fromPrimary()) {
+            throw new CommandException(NAME_TOO_LONG);
+        }
+    }
 
     /// {@return the stream under a key, or null if there is no such key. It is open for changes too, because reading
     /// entries can change consumer groups}

@@ -33,6 +33,8 @@ public final class ValueCommands {
     // Used for the stream that is being written.
     private final Map<String, long[]> deliveries = new HashMap<>();
     private boolean streamHasEntries;
+    private StreamPart.@Nullable Facts streamFacts;
+    private boolean mayLosePending;
 
     public ValueCommands(Sink sink) {
         this.sink = sink;
@@ -104,9 +106,11 @@ public final class ValueCommands {
     }
 
     /// @param taken parts that the caller has already read from `parts`
-    public void stream(byte[] key, List<StreamPart> taken, RdbValue.StreamParts parts)
+    /// @return whether it may have pending entries that were deleted or trimmed, which no command can create
+    public boolean stream(byte[] key, List<StreamPart> taken, RdbValue.StreamParts parts)
             throws IOException {
         streamHasEntries = false;
+        mayLosePending = false;
         for (StreamPart part : taken) {
             part(key, part);
         }
@@ -114,6 +118,7 @@ public final class ValueCommands {
             part(key, part);
         }
         deliveries.clear();
+        return mayLosePending;
     }
 
     private void part(byte[] key, StreamPart part) throws IOException {
@@ -143,6 +148,7 @@ public final class ValueCommands {
                 }
             }
             case StreamPart.Pending pending -> {
+                mayLosePending |= mayBeDeleted(pending.ids()[0], pending.ids()[1]);
                 for (int i = 0; i < pending.deliveredMs().length; i++) {
                     deliveries.put(
                             id(pending.ids()[2 * i], pending.ids()[2 * i + 1]),
@@ -156,6 +162,7 @@ public final class ValueCommands {
     }
 
     private void facts(byte[] key, StreamPart.Facts facts) throws IOException {
+        streamFacts = facts;
         if (!streamHasEntries) {
             // To create a stream without entries, add one that is trimmed at once.
             command("XADD", key, "MAXLEN", 0, "0-1", "x", "y");
@@ -173,6 +180,20 @@ public final class ValueCommands {
         } else {
             command("XSETID", key, last);
         }
+    }
+
+    private boolean mayBeDeleted(long ms, long seq) {
+        StreamPart.Facts facts = Objects.requireNonNull(streamFacts);
+        return !facts.complete()
+                || facts.length() == 0
+                || compare(ms, seq, facts.firstMs(), facts.firstSeq()) < 0
+                || compare(ms, seq, facts.maxDeletedMs(), facts.maxDeletedSeq()) <= 0;
+    }
+
+    private static int compare(long ms, long seq, long otherMs, long otherSeq) {
+        return ms == otherMs
+                ? Long.compareUnsigned(seq, otherSeq)
+                : Long.compareUnsigned(ms, otherMs);
     }
 
     private void owned(byte[] key, StreamPart.Owned owned) throws IOException {

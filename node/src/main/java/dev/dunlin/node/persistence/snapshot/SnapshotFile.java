@@ -8,6 +8,7 @@ import dev.dunlin.node.persistence.rdb.RdbEncoder;
 import dev.dunlin.node.persistence.rdb.RdbWriter;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.SnapshotCut;
+import dev.dunlin.node.value.Blob;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 
@@ -97,7 +98,7 @@ final class SnapshotFile implements AutoCloseable {
     void head(LargeValue value) {
         select(value.database);
         ByteBuf chunk = value.head.take();
-        heldBytes -= chunk.readableBytes();
+        heldBytes -= counted(chunk.readableBytes());
         writer.out().writeBytes(chunk);
         chunk.release();
     }
@@ -148,17 +149,17 @@ final class SnapshotFile implements AutoCloseable {
             heldDatabase = atCut;
         }
         entries.write(values, out, ref);
-        heldBytes += out.readableBytes() - before;
+        heldBytes += counted(out.readableBytes()) - counted(before);
     }
 
     void holdHead(LargeValue value, long entry) {
         ByteBuf head = value.head.out();
         entries.head(values, head, entry);
-        heldBytes += head.readableBytes();
+        heldBytes += counted(head.readableBytes());
         if (value instanceof LargeChain chain && EntryWriter.hasTail(entry)) {
             ByteBuf tail = chain.tail.out();
             entries.tail(values, tail, entry);
-            heldBytes += tail.readableBytes();
+            heldBytes += counted(tail.readableBytes());
         }
     }
 
@@ -168,7 +169,13 @@ final class SnapshotFile implements AutoCloseable {
         int before = out.readableBytes();
         entries.element(values, out, value.kind, value.elementForm, element);
         value.written++;
-        heldBytes += out.readableBytes() - before;
+        heldBytes += counted(out.readableBytes()) - counted(before);
+    }
+
+    /// {@return how much of a chunk counts against the limit} A chunk with one very long value does not count. Otherwise no snapshot
+    /// could ever finish while clients write to that value.
+    private int counted(int chunkBytes) {
+        return chunkBytes > Math.max(heldBytesMax / 4, Blob.LONG_BYTES) ? 0 : chunkBytes;
     }
 
     boolean hasHeldEntries() {
@@ -208,7 +215,7 @@ final class SnapshotFile implements AutoCloseable {
             return false;
         }
         ByteBuf chunk = from.take();
-        heldBytes -= chunk.readableBytes();
+        heldBytes -= counted(chunk.readableBytes());
         writer.adopt(chunk);
         return true;
     }
