@@ -217,6 +217,33 @@ class ArchitectureTest {
                             "one that changes nothing belongs in AcceptedDirectives, with the"
                                     + " reason");
 
+    /// What takes heap in proportion to its input, without asking anybody.
+    private static final Set<String> UNCOUNTED =
+            Set.of(
+                    "java.io.ByteArrayOutputStream.<init>",
+                    "java.util.ArrayList.<init>",
+                    "java.util.Arrays.copyOf",
+                    "java.util.Arrays.copyOfRange",
+                    "java.lang.Runtime.maxMemory",
+                    "[B.clone");
+
+    @ArchTest
+    static final ArchRule LUA_LIBRARIES_COUNT_THEIR_MEMORY =
+            noClasses()
+                    .that()
+                    .resideInAPackage(ROOT + ".lua.library")
+                    .should()
+                    .accessTargetWhere(
+                            describe(
+                                    "it takes memory that is not counted",
+                                    access ->
+                                            UNCOUNTED.contains(
+                                                    access.getTargetOwner().getName()
+                                                            + "."
+                                                            + access.getName())))
+                    .because(
+                            "a script chooses the sizes: use LuaString.create, LuaBuffer, LuaResults or LuaState.newValues");
+
     @ArchTest
     static final ArchRule NO_CYCLES =
             slices().matching(ROOT + ".(**)")

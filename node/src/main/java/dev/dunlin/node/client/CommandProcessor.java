@@ -385,7 +385,9 @@ public final class CommandProcessor {
 
     /// {@return whether the command may have to serve sockets while it runs, but cannot do so now}
     private boolean mustRunInTask(Client client, @Nullable Command row) {
-        return row != null && row.runsScripts(client) && !loop.isInTask();
+        Command called =
+                row != null && row.isContainer() && args.count() > 1 ? row.subcommand(args) : row;
+        return called != null && called.runsScripts(client) && !loop.isInTask();
     }
 
     /// Runs the client's next commands in a task of their own.

@@ -90,6 +90,8 @@ public final class CommandContext {
     /// What other clients are told while a script takes too long; null if none does.
     private @Nullable RespError busyError;
 
+    private boolean halfWritten;
+
     private CommandContext(Keyspace keyspace, NodeServices services, Client nobody) {
         this.keyspace = keyspace;
         this.services = services;
@@ -351,8 +353,14 @@ public final class CommandContext {
     }
 
     /// Sets what other clients are told while a script takes too long; null when it has ended.
-    public void busy(@Nullable RespError error) {
+    public void busy(@Nullable RespError error, boolean scriptHasWritten) {
         busyError = error;
+        halfWritten = scriptHasWritten;
+    }
+
+    /// {@return whether a script that takes too long has made some of its writes, so that the data set must not be saved}
+    public boolean isHalfWritten() {
+        return halfWritten;
     }
 
     public boolean isBusy() {

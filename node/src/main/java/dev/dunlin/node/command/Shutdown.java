@@ -43,6 +43,17 @@ public interface Shutdown {
     /// @param client the client that sent SHUTDOWN; the caller has blocked it, and it gets a reply only if the node does not end
     void begin(Client client, Manner manner, long nowMs);
 
+    /// Same as [#begin], but in the middle of a script: stops the script first.
+    void beginAfterScript(Client client, Manner manner);
+
+    /// {@return whether a shutdown has waited long enough for the running script, which must stop now}
+    ///
+    /// @param hasWritten such a script gets more time, because stopping it means [#endWithoutSaving]
+    boolean stopsScript(boolean hasWritten);
+
+    /// Ends the node in the middle of a script that has written. None of its writes reach a client, a file or a replica.
+    void endWithoutSaving();
+
     /// Aborts the shutdown.
     ///
     /// @return whether one was under way

@@ -4,6 +4,7 @@ package dev.dunlin.node.keyspace;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ public final class FunctionLibraries {
 
     private final Map<String, byte[]> byName = new LinkedHashMap<>();
     private long changes;
+    private long bytes;
 
     /// {@return a number that rises with each change}
     public long changes() {
@@ -28,19 +30,23 @@ public final class FunctionLibraries {
     /// @return false when there already was a library of that name; it is kept
     public boolean add(byte[] source) {
         changes++;
-        return byName.putIfAbsent(name(source), source) == null;
+        boolean added = byName.putIfAbsent(name(source), source) == null;
+        bytes += added ? source.length : 0;
+        return added;
     }
 
     /// Adds a library, or replaces the one with the same name.
     public void put(byte[] source) {
         changes++;
-        byName.put(name(source), source);
+        byte[] old = byName.put(name(source), source);
+        bytes += source.length - (old == null ? 0 : old.length);
     }
 
     /// Removes the library of this name, if there is one.
     public void remove(String name) {
         changes++;
-        byName.remove(name);
+        byte[] old = byName.remove(name);
+        bytes -= old == null ? 0 : old.length;
     }
 
     public int size() {
@@ -50,6 +56,17 @@ public final class FunctionLibraries {
     public void clear() {
         changes++;
         byName.clear();
+        bytes = 0;
+    }
+
+    /// {@return the length of all source texts together}
+    public long bytes() {
+        return bytes;
+    }
+
+    /// {@return a view of the source texts by name; they must not be changed}
+    public Map<String, byte[]> byName() {
+        return Collections.unmodifiableMap(byName);
     }
 
     /// {@return all source texts; they must not be changed}
@@ -58,10 +75,12 @@ public final class FunctionLibraries {
     }
 
     /// {@return the name in the first line, or the whole line when it has none}
-    private static String name(byte[] source) {
-        String text = new String(source, ISO_8859_1);
-        int end = text.indexOf('\n');
-        String line = end < 0 ? text : text.substring(0, end);
+    public static String name(byte[] source) {
+        int end = 0;
+        while (end < source.length && source[end] != '\n') {
+            end++;
+        }
+        String line = new String(source, 0, end, ISO_8859_1);
         for (String word : line.split("[ \t\r]+", -1)) {
             if (word.startsWith(NAME)) {
                 return word.substring(NAME.length());

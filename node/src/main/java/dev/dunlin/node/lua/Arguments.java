@@ -89,9 +89,7 @@ public record Arguments(String function, Object[] all) {
     }
 
     /// {@return the arguments from `first` on}
-    public Object[] from(int first) {
-        return first >= all.length
-                ? LuaFunction.NONE
-                : java.util.Arrays.copyOfRange(all, first, all.length);
+    public Object[] from(int first, LuaState state) {
+        return Ops.rest(all, first, state);
     }
 }

@@ -3,6 +3,9 @@ package dev.dunlin.node.lua;
 
 /// A function that was written in Lua. All functions of one script share a generated class and differ by their number.
 public abstract class Closure extends LuaFunction {
+    /// What a function takes, and each of its outer variables with its cell.
+    private static final int PART_BYTES = 40;
+
     public final LuaState state;
     public final int number;
 
@@ -10,6 +13,7 @@ public abstract class Closure extends LuaFunction {
     public final Object[] outer;
 
     protected Closure(LuaState state, int number, Object[] outer) {
+        state.allocate((1L + outer.length) * PART_BYTES);
         this.state = state;
         this.number = number;
         this.outer = outer;

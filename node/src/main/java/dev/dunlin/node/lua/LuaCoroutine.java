@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.lua;
 
-import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.LinkedTransferQueue;
 import org.jspecify.annotations.Nullable;
 
 /// A coroutine: a function that can stop in the middle and go on later.
@@ -37,13 +37,19 @@ public final class LuaCoroutine {
 
     private static final Object[] NOTHING = LuaFunction.NONE;
 
+    /// Calls of [#requireStack] that take more stack than passing a signal does.
+    private static final int SPARE_FRAMES = 500;
+
     private final LuaState state;
     private final LuaFunction function;
-    private final SynchronousQueue<Signal> toCoroutine = new SynchronousQueue<>();
-    private final SynchronousQueue<Signal> toResumer = new SynchronousQueue<>();
+
+    /// Sending never waits. The JVM may report a stack overflow while a deep coroutine waits for an answer, which it then never takes.
+    private final LinkedTransferQueue<Signal> toCoroutine = new LinkedTransferQueue<>();
+
+    private final LinkedTransferQueue<Signal> toResumer = new LinkedTransferQueue<>();
     private Status status = Status.SUSPENDED;
     private @Nullable LuaCoroutine resumer;
-    private boolean started;
+    private @Nullable Thread thread;
 
     public LuaCoroutine(LuaState state, LuaFunction function) {
         this.state = state;
@@ -60,13 +66,13 @@ public final class LuaCoroutine {
     /// @throws LuaError when the coroutine ends with an error, or cannot be resumed
     public @Nullable Object resume(Object[] arguments) {
         if (status != Status.SUSPENDED) {
-            throw LuaError.raised(
+            throw LuaError.of(
                     LuaString.of(
                             status == Status.DEAD
                                     ? "cannot resume dead coroutine"
-                                    : "cannot resume non-suspended coroutine"),
-                    0);
+                                    : "cannot resume non-suspended coroutine"));
         }
+        requireStack(SPARE_FRAMES);
         resumer = state.coroutine();
         if (resumer != null) {
             resumer.status = Status.NORMAL;
@@ -74,12 +80,13 @@ public final class LuaCoroutine {
         status = Status.RUNNING;
         state.coroutine(this);
         try {
-            if (started) {
-                send(toCoroutine, new Signal.Values(arguments));
+            if (thread != null) {
+                toCoroutine.add(new Signal.Values(arguments));
             } else {
-                started = true;
+
                 state.started(this);
-                Thread.ofVirtual().name("lua-coroutine").start(() -> run(arguments));
+                thread = Thread.ofVirtual().name("lua-coroutine").unstarted(() -> run(arguments));
+                thread.start();
             }
             return state.protect(this::follow);
         } finally {
@@ -114,7 +121,7 @@ public final class LuaCoroutine {
                     } catch (RuntimeException e) {
                         answer = new Signal.Failed(e);
                     }
-                    send(toCoroutine, answer);
+                    toCoroutine.add(answer);
                 }
                 case Signal.Done _, Signal.GiveUp _ ->
                         throw new IllegalStateException("sent to the wrong side");
@@ -136,17 +143,18 @@ public final class LuaCoroutine {
         } catch (RuntimeException e) {
             last = new Signal.Failed(e);
         } catch (StackOverflowError _) {
-            last = new Signal.Failed(LuaError.raised(LuaString.of("stack overflow"), 0));
+            last = new Signal.Failed(LuaError.of(LuaString.of("stack overflow")));
         } catch (Error e) {
             // Whoever has resumed the coroutine waits for it, and must not do so for ever.
             last = new Signal.Failed(new IllegalStateException("a coroutine broke down", e));
         }
-        send(toResumer, last);
+        toResumer.add(last);
     }
 
     /// Called by the coroutine itself. {@return the arguments of the next `resume`}
     public Object suspend(Object[] values) {
-        send(toResumer, new Signal.Values(values));
+        requireStack(SPARE_FRAMES);
+        toResumer.add(new Signal.Values(values));
         return receive(toCoroutine) instanceof Signal.Values(Object[] arguments)
                 ? arguments
                 : NOTHING;
@@ -156,10 +164,12 @@ public final class LuaCoroutine {
     ///
     /// @param running the coroutine that asks, null for the script itself
     static @Nullable Object onScriptThread(@Nullable LuaCoroutine running, LuaState.Attempt task) {
-        if (running == null) {
+        // A task that was passed on may call this again, and is on the right thread then.
+        if (running == null || !Thread.currentThread().equals(running.thread)) {
             return task.run();
         }
-        send(running.toResumer, new Signal.Work(task));
+        requireStack(SPARE_FRAMES);
+        running.toResumer.add(new Signal.Work(task));
         return switch (running.receive(running.toCoroutine)) {
             case Signal.Done(Object result) -> result;
             case Signal.Failed(RuntimeException cause) -> throw cause;
@@ -167,11 +177,18 @@ public final class LuaCoroutine {
         };
     }
 
+    /// Overflows the stack now if it is nearly full. An overflow in the middle of sending a signal could leave its receiver asleep.
+    private static void requireStack(int frames) {
+        if (frames > 0) {
+            requireStack(frames - 1);
+        }
+    }
+
     /// Ends the thread of a coroutine that nobody will resume any more.
     void giveUp() {
-        if (status == Status.SUSPENDED && started) {
+        if (status == Status.SUSPENDED && thread != null) {
             status = Status.DEAD;
-            send(toCoroutine, new Signal.GiveUp());
+            toCoroutine.add(new Signal.GiveUp());
         }
     }
 
@@ -182,22 +199,7 @@ public final class LuaCoroutine {
         }
     }
 
-    private static void send(SynchronousQueue<Signal> to, Signal signal) {
-        boolean interrupted = false;
-        while (true) {
-            try {
-                to.put(signal);
-                break;
-            } catch (InterruptedException _) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private Signal receive(SynchronousQueue<Signal> from) {
+    private Signal receive(LinkedTransferQueue<Signal> from) {
         boolean interrupted = false;
         try {
             while (true) {

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /// An error that a script has raised or run into, and may catch with `pcall`.
 public final class LuaError extends RuntimeException {
+    private static final LuaString NO_MEMORY = LuaString.of("not enough memory");
+
     /// Errors of syntax and some others have no place in a running script.
     private static final Place NOWHERE = new Place("", -1);
 
@@ -48,13 +50,18 @@ public final class LuaError extends RuntimeException {
     /// The script has called `error`.
     ///
     /// @param level whose place a message gets: 1 is the function that has called `error`, 2 its caller, 0 none
-    public static LuaError raised(@Nullable Object value, int level) {
-        List<Place> stack = LuaStack.places(Math.max(2, level + 1));
+    public static LuaError raised(@Nullable Object value, int level, LuaState state) {
+        List<Place> stack = LuaStack.places(Math.max(2, level + 1L));
         Object placed = value;
         if (level > 0 && (value instanceof LuaString || value instanceof Double)) {
-            placed = text(at(stack, level).prefix() + Ops.rawText(value));
+            placed = Ops.concat(new Object[] {text(at(stack, level).prefix()), value}, state, null);
         }
         return new LuaError(placed, blamed(stack));
+    }
+
+    /// The heap has no room for what the script wants.
+    public static LuaError noMemory() {
+        return of(NO_MEMORY);
     }
 
     /// An error with this value, at the place where the running builtin was called.

@@ -18,6 +18,12 @@ public final class LuaNumbers {
     private static final double PLAIN_MAX = 1e14;
 
     private static final MathContext ROUNDING = new MathContext(DIGITS, RoundingMode.HALF_EVEN);
+
+    /// The longest text that is read as a number.
+    public static final int NUMERAL_BYTES_MAX = 64 * 1024;
+
+    private static final String NUMERAL_CHARS = "+-.0123456789abcdefxintypABCDEFXINTYP";
+
     private static final long NEGATIVE = Long.MIN_VALUE;
 
     private LuaNumbers() {}
@@ -93,12 +99,19 @@ public final class LuaNumbers {
     }
 
     /// {@return the number that a text stands for, or null} There may be spaces around it. It may be written in hexadecimal.
+    ///
+    /// @throws LuaError when it looks like a number, but is longer than [#NUMERAL_BYTES_MAX]
     public static @Nullable Double parse(byte[] text) {
-        int end = 0;
-        while (end < text.length && text[end] != 0) {
+        return parse(text, 0, text.length);
+    }
+
+    /// Same, for the bytes from `from` to before `to`.
+    public static @Nullable Double parse(byte[] text, int from, int to) {
+        int end = from;
+        while (end < to && text[end] != 0) {
             end++;
         }
-        int start = 0;
+        int start = from;
         while (start < end && isSpace(text[start])) {
             start++;
         }
@@ -119,7 +132,30 @@ public final class LuaNumbers {
                 return at == start ? (double) whole : -(double) whole;
             }
         }
+        if (end - start > NUMERAL_BYTES_MAX) {
+            if (!mayBeNumeral(text, text[start] == '+' ? start + 1 : at, end)) {
+                return null;
+            }
+            throw LuaError.inBuiltin("number is longer than " + NUMERAL_BYTES_MAX + " characters");
+        }
         return parseAny(new String(text, start, end - start, ISO_8859_1));
+    }
+
+    /// {@return whether a long text without a sign has only the characters of a decimal or hexadecimal number}
+    private static boolean mayBeNumeral(byte[] text, int start, int end) {
+        boolean hexadecimal = text[start] == '0' && (text[start + 1] | 0x20) == 'x';
+        String chars = hexadecimal ? NUMERAL_CHARS : "+-.0123456789eE";
+        for (int i = start; i < end; i++) {
+            if (chars.indexOf(text[i]) < 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// {@return whether the text of a number may contain this character}
+    public static boolean isInNumeral(int c) {
+        return NUMERAL_CHARS.indexOf(c) >= 0;
     }
 
     public static boolean isSpace(int c) {

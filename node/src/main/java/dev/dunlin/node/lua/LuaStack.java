@@ -18,9 +18,9 @@ final class LuaStack {
     private LuaStack() {}
 
     /// {@return the places of the innermost functions, innermost first}
-    static List<LuaError.Place> places(int count) {
+    static List<LuaError.Place> places(long count) {
         return WALKER.walk(frames -> {
-            var places = new ArrayList<LuaError.Place>(count);
+            var places = new ArrayList<LuaError.Place>();
             var all = frames.iterator();
             while (places.size() < count && all.hasNext()) {
                 var frame = all.next();

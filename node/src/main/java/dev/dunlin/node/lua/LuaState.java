@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.lua;
 
+import dev.dunlin.node.heap.HeapBudget;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// What all functions of one environment share: how deep their calls are, and how much time and memory they take.
 ///
-/// Nothing here runs beside the script. Instead the script itself calls [#step] in loops and [#enter] in calls, which look at the clock
-/// now and then, and [#allocate] for whatever it may keep.
+/// The script calls [#step] in loops, calls and stores, and [#allocate] before it takes memory. Both lead to a check of time and heap every
+/// few microseconds. A step may be expensive, such as a comparison of two long strings, so a timer also asks for a check every
+/// [#CHECK_MS]. The check measures the real heap, so counted sizes only have to be of the right magnitude.
 ///
 /// Thread: owned by the thread that runs the script.
 public final class LuaState {
@@ -17,10 +22,10 @@ public final class LuaState {
     @FunctionalInterface
     public interface Watcher {
         /// Called every few microseconds or so. May throw [LuaAbort] to end the script.
-        void look();
+        void check();
     }
 
-    /// How many steps there are between two looks of the watcher.
+    /// How many steps there are between two checks.
     private static final int STEPS = 10_000;
 
     /// How many variables all running functions may have. That is enough for 20,000 calls of small functions, as in Lua, and the stack
@@ -30,16 +35,40 @@ public final class LuaState {
     /// How many functions may call each other through a builtin such as `pcall`, as in Lua.
     private static final int BUILTINS_MAX = 200;
 
-    /// Memory that may be taken before the heap is looked at again.
-    private static final long BYTES_AT_ONCE = 4 << 20;
+    /// The longest time between two checks, apart from one step.
+    public static final int CHECK_MS = 50;
+
+    private static final Executor CHECK_TIMER =
+            CompletableFuture.delayedExecutor(CHECK_MS, TimeUnit.MILLISECONDS, Runnable::run);
+
+    /// So much memory counts as one step.
+    private static final int STEP_BYTES = 32;
+
+    /// An error has a text of a few kilobytes at most, unless it was counted.
+    private static final int ERROR_STEPS = 200;
+
+    /// What a value takes in an array: the reference, and a share of a number's object.
+    static final int VALUE_BYTES = 8;
+
+    /// The longest array that the JVM can make.
+    static final int BYTES_MAX = Integer.MAX_VALUE - 16;
+
+    /// What an allocation leaves free, so that the script can still call commands and handle its error.
+    private static final long SPARE_BYTES = HeapBudget.maxBytes() / 32;
+
+    /// What a collection must gain. With less, the script would soon do nothing but collect garbage.
+    private static final long GARBAGE_BYTES_MIN = HeapBudget.maxBytes() / 16;
 
     private final Watcher watcher;
-    private final long reservedBytes = Runtime.getRuntime().maxMemory() * 2 / 5;
-    private final long garbageMin = Runtime.getRuntime().maxMemory() / 16;
-    private int stepsLeft = STEPS;
+
+    /// Set by the timer's thread.
+    private volatile boolean checkDue = true;
+
+    private long timedChecks;
+    private long stepsLeft = STEPS;
     private int variables;
     private int builtins;
-    private long bytesLeft;
+
     private long takenBytes;
 
     /// The global variables. Scripts cannot replace this table.
@@ -62,25 +91,42 @@ public final class LuaState {
 
     /// Counts one round of a loop.
     public void step() {
-        if (--stepsLeft < 0) {
-            look();
+        if (--stepsLeft < 0 || checkDue) {
+            check(0);
         }
     }
 
     /// Counts work that takes as long as many rounds of a loop.
     public void steps(int count) {
         stepsLeft -= count;
-        if (stepsLeft < 0) {
-            look();
+        if (stepsLeft < 0 || checkDue) {
+            check(0);
         }
     }
 
-    private void look() {
-        stepsLeft = STEPS;
+    /// @param bytes what the script is about to take
+    private void check(long bytes) {
+
+        // If this check fails and the script catches the error, its next step is checked again.
+        stepsLeft = 0;
         onScriptThread(() -> {
-            watcher.look();
+            if (checkDue) {
+                checkDue = false;
+                timedChecks++;
+                CHECK_TIMER.execute(() -> checkDue = true);
+            }
+            watcher.check();
             return null;
         });
+        if (!hasRoom(bytes == 0 ? 0 : bytes + SPARE_BYTES)) {
+            throw LuaError.noMemory();
+        }
+        stepsLeft = STEPS;
+    }
+
+    /// {@return a count that rises every [#CHECK_MS] while scripts run} A pause of the whole process counts only once.
+    public long timedChecks() {
+        return timedChecks;
     }
 
     /// Runs `task` on the thread that owns this state, even if a coroutine asks for it.
@@ -96,7 +142,8 @@ public final class LuaState {
         if (variables > VARIABLES_MAX) {
             throw LuaError.inOperator("stack overflow");
         }
-        step();
+        // The stack of a suspended coroutine is on the heap.
+        steps(count >> 4);
     }
 
     /// Called before a function returns, but not when it ends with an error; see [#protect].
@@ -106,6 +153,7 @@ public final class LuaState {
 
     /// Calls a function from a builtin that may be called by it again.
     public @Nullable Object nested(LuaFunction function, Object[] arguments) {
+        step();
         if (++builtins > BUILTINS_MAX) {
             builtins--;
             throw LuaError.inBuiltin("C stack overflow");
@@ -128,6 +176,9 @@ public final class LuaState {
         int before = variables;
         try {
             return attempt.run();
+        } catch (LuaError e) {
+            stepsLeft -= ERROR_STEPS;
+            throw e;
         } finally {
             variables = before;
         }
@@ -137,11 +188,26 @@ public final class LuaState {
     ///
     /// @throws LuaError when the heap has no room for it
     public void allocate(long bytes) {
-        takenBytes += bytes;
-        bytesLeft -= bytes;
-        if (bytesLeft < 0) {
-            requireRoom(bytes);
+        stepsLeft -= 1 + bytes / STEP_BYTES;
+        if (stepsLeft < 0 || checkDue) {
+            check(bytes);
         }
+        takenBytes += bytes;
+    }
+
+    /// {@return a counted array for the bytes of a string}
+    byte[] newBytes(long length) {
+        if (length > BYTES_MAX) {
+            throw LuaError.noMemory();
+        }
+        allocate(LuaString.OBJECT_BYTES + length);
+        return new byte[(int) length];
+    }
+
+    /// {@return a counted array for arguments or results}
+    public Object[] newValues(int count) {
+        allocate((long) count * VALUE_BYTES);
+        return new Object[count];
     }
 
     /// {@return how much memory scripts have taken so far} Nobody knows how much of it they have given back.
@@ -149,27 +215,16 @@ public final class LuaState {
         return takenBytes;
     }
 
-    private void requireRoom(long bytes) {
-        steps((int) Math.min(STEPS, bytes >> 10));
-        long room = room() - bytes;
-        if (room < BYTES_AT_ONCE) {
-            // Most of what is in use may be garbage. The heap must not run full to find out,
-            // because that would end the node.
-            System.gc();
-            room = room() - bytes;
-            // With less room than that, the script would soon do nothing but collect garbage.
-            if (room < garbageMin) {
-                bytesLeft = 0;
-                throw LuaError.raised(LuaString.of("not enough memory"), 0);
-            }
+    /// {@return whether scripts may take so many more bytes} Collects garbage before it says no.
+    public static boolean hasRoom(long bytes) {
+        if (bytes <= HeapBudget.freeBytes()) {
+            return true;
         }
-        bytesLeft = Math.max(BYTES_AT_ONCE, room / 4);
-    }
-
-    private long room() {
-        Runtime runtime = Runtime.getRuntime();
-        long usedBytes = runtime.totalMemory() - runtime.freeMemory();
-        return runtime.maxMemory() - usedBytes - reservedBytes;
+        if (bytes > HeapBudget.usableBytes()) {
+            return false;
+        }
+        HeapBudget.collectGarbage();
+        return bytes + (bytes == 0 ? SPARE_BYTES : GARBAGE_BYTES_MIN) <= HeapBudget.freeBytes();
     }
 
     /// {@return the coroutine that is running, null for the script itself}

@@ -22,7 +22,7 @@ public final class LuaTable {
     private static final int NOBODY = -1;
     private static final Object[] NO_OBJECTS = {};
     private static final int[] NO_LINKS = {};
-    private static final int ELEMENT_BYTES = 8;
+
     private static final int NODE_BYTES = 20;
     private static final int TABLE_BYTES = 64;
 
@@ -47,9 +47,8 @@ public final class LuaTable {
     /// @param others how many other keys there is room for
     public LuaTable(LuaState state, int elements, int others) {
         this.state = state;
-        state.allocate(TABLE_BYTES);
+        state.allocate(TABLE_BYTES + (long) elements * LuaState.VALUE_BYTES + nodeBytes(others));
         if (elements > 0) {
-            state.allocate((long) elements * ELEMENT_BYTES);
             array = new Object[elements];
         }
         if (others > 0) {
@@ -313,8 +312,11 @@ public final class LuaTable {
         Object[] oldArray = array;
         Object[] oldKeys = keys;
         Object[] oldValues = values;
+        // Before anything changes, so that a script that catches the error finds its table intact.
+        state.allocate(
+                (elements == oldArray.length ? 0 : (long) elements * LuaState.VALUE_BYTES)
+                        + nodeBytes(others));
         if (elements != oldArray.length) {
-            state.allocate((long) elements * ELEMENT_BYTES);
             array = java.util.Arrays.copyOf(oldArray, elements);
         }
         createNodes(others);
@@ -330,6 +332,16 @@ public final class LuaTable {
         }
     }
 
+    private static long nodeBytes(int count) {
+        if (count == 0) {
+            return 0;
+        }
+        if (log(count) > BITS_MAX) {
+            throw LuaError.inOperator("table overflow");
+        }
+        return (long) NODE_BYTES << log(count);
+    }
+
     private void createNodes(int count) {
         if (count == 0) {
             keys = NO_OBJECTS;
@@ -338,11 +350,9 @@ public final class LuaTable {
             lastFree = 0;
             return;
         }
-        if (log(count) > BITS_MAX) {
-            throw LuaError.inOperator("table overflow");
-        }
+
         int size = 1 << log(count);
-        state.allocate((long) size * NODE_BYTES);
+
         keys = new Object[size];
         values = new Object[size];
         next = new int[size];

@@ -41,7 +41,7 @@ public final class Ops {
         };
     }
 
-    /// {@return the text of a value without asking its metatable}
+    /// {@return the text of a value for a message, without asking its metatable; a long string is cut}
     public static String rawText(@Nullable Object value) {
         return switch (value) {
             case null -> "nil";
@@ -130,12 +130,14 @@ public final class Ops {
         throw LuaError.inOperator("loop in gettable");
     }
 
+    /// A store counts as a step, because it may keep a number whose object nobody has counted.
     public static void setIndex(
             @Nullable Object table,
             LuaString key,
             @Nullable Object value,
             LuaState state,
             @Nullable String what) {
+        state.step();
         if (table instanceof LuaTable t && t.metatable() == null && !t.isReadOnly()) {
             t.set(key, value);
         } else {
@@ -149,6 +151,7 @@ public final class Ops {
             @Nullable Object value,
             LuaState state,
             @Nullable String what) {
+        state.step();
         if (table instanceof LuaTable t && t.metatable() == null && !t.isReadOnly()) {
             t.set(key, value);
         } else {
@@ -162,6 +165,7 @@ public final class Ops {
             @Nullable Object value,
             LuaState state,
             @Nullable String what) {
+        state.step();
         if (table instanceof LuaTable t && t.metatable() == null && !t.isReadOnly()) {
             t.set(key, value);
         } else {
@@ -252,20 +256,22 @@ public final class Ops {
             return f.callAll(arguments);
         }
         if (metamethod(state, function, CALL) instanceof LuaFunction handler) {
-            return handler.callAll(join(new Object[] {function}, arguments));
+            return handler.callAll(join(new Object[] {function}, arguments, state));
         }
         throw typeError("call", function, what);
     }
 
     /// {@return the values of `first` and then all results in `last`}
-    public static Object[] join(Object[] first, @Nullable Object last) {
+    public static Object[] join(Object[] first, @Nullable Object last, LuaState state) {
+        Object[] all;
         if (last instanceof Object[] results) {
-            Object[] all = java.util.Arrays.copyOf(first, first.length + results.length);
+            all = state.newValues(first.length + results.length);
             System.arraycopy(results, 0, all, first.length, results.length);
-            return all;
+        } else {
+            all = new Object[first.length + 1];
+            all[first.length] = last;
         }
-        Object[] all = java.util.Arrays.copyOf(first, first.length + 1);
-        all[first.length] = last;
+        System.arraycopy(first, 0, all, 0, first.length);
         return all;
     }
 
@@ -466,12 +472,11 @@ public final class Ops {
     }
 
     /// {@return the strings as one}
-    public static LuaString join(LuaString[] texts, long bytes, LuaState state) {
-        if (bytes > Integer.MAX_VALUE - 16) {
+    private static LuaString join(LuaString[] texts, long bytes, LuaState state) {
+        if (bytes > LuaState.BYTES_MAX) {
             throw LuaError.inOperator("string length overflow");
         }
-        state.allocate(bytes);
-        byte[] all = new byte[(int) bytes];
+        byte[] all = state.newBytes(bytes);
         int at = 0;
         for (LuaString text : texts) {
             System.arraycopy(text.bytes(), 0, all, at, text.length());
@@ -522,13 +527,16 @@ public final class Ops {
     }
 
     /// {@return the arguments from `first` on}
-    public static Object[] rest(Object[] arguments, int first) {
+    public static Object[] rest(Object[] arguments, int first, LuaState state) {
         if (first == 0) {
             return arguments;
         }
-        return first >= arguments.length
-                ? LuaFunction.NONE
-                : java.util.Arrays.copyOfRange(arguments, first, arguments.length);
+        if (first >= arguments.length) {
+            return LuaFunction.NONE;
+        }
+        Object[] rest = state.newValues(arguments.length - first);
+        System.arraycopy(arguments, first, rest, 0, rest.length);
+        return rest;
     }
 
     /// {@return the table `arg`, which functions had before there was `...`}

@@ -55,6 +55,10 @@ public final class DumpSaver implements Persistence {
     private final Supplier<Values> values;
     private final Runnable makeRoom;
     private final String tempName;
+
+    /// The temporary file of the last save that began; read by other threads.
+    private volatile @Nullable Path tempFile;
+
     private final SaveTries tries = new SaveTries();
 
     /// When the last good save ended, for the save points, and its date, for people.
@@ -359,7 +363,14 @@ public final class DumpSaver implements Persistence {
                         keyspace.libraries().sources()));
     }
 
+    /// {@return the size of the dump file that is being written, 0 when there is none} Any thread.
+    public long savedBytes() {
+        Path file = tempFile;
+        return file == null ? 0 : file.toFile().length();
+    }
+
     private SnapshotTarget target() {
+        tempFile = directory().resolve(tempName);
         return new SnapshotTarget(
                 directory(),
                 tempName,

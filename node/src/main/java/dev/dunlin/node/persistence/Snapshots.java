@@ -34,6 +34,7 @@ public final class Snapshots {
     private @Nullable Use use;
     private final LinkedHashSet<Use> reserved = new LinkedHashSet<>();
     private boolean sweeping;
+    private boolean forbidden;
 
     /// Since when the snapshot has held so much old data that writes wait, or 0.
     private long crowdedSinceMs;
@@ -48,7 +49,12 @@ public final class Snapshots {
     /// {@return whether a snapshot for this use may start now} Cleaning up after an abandoned snapshot may take a moment, and a
     /// use that has reserved the next snapshot comes first.
     public boolean mayOpen(Use forUse) {
-        return open == null && (reserved.isEmpty() || reserved.getFirst() == forUse);
+        return !forbidden && open == null && (reserved.isEmpty() || reserved.getFirst() == forUse);
+    }
+
+    /// Lets no further snapshot start, because the data set holds half of a script or command and the node is about to end.
+    public void forbid() {
+        forbidden = true;
     }
 
     /// Reserves the next snapshot. No other use gets one before it was opened for this use, or the reservation was given back.

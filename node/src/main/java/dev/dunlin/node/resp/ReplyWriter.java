@@ -124,6 +124,11 @@ public final class ReplyWriter {
         return true;
     }
 
+    /// {@return whether the reply is lost already, so that the rest need not be written}
+    public boolean isDropping() {
+        return dropping;
+    }
+
     /// Starts replies to one client.
     public void begin(boolean resp3Client) {
         resp3 = resp3Client;

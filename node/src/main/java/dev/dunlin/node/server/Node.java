@@ -108,11 +108,6 @@ import org.slf4j.LoggerFactory;
 public final class Node implements AutoCloseable, NodeServices {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    private static final int DRAIN_POLL_MS = 100;
-
-    /// A shutdown does not wait for a loop that has not turned for this long.
-    private static final long STALLED_MS = 10_000;
-
     /// How long [#close] waits for the last bytes of the append-only file to be written.
     private static final int LAST_WRITE_SECONDS = 60;
 
@@ -157,6 +152,7 @@ public final class Node implements AutoCloseable, NodeServices {
     private final AppendOnlyFile appendOnly;
     private final Runnable stop;
     private final NodeShutdown shutdown;
+    private final StallWatch stallWatch;
     private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
     private final CompletableFuture<Boolean> shutDown = new CompletableFuture<>();
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -394,7 +390,10 @@ public final class Node implements AutoCloseable, NodeServices {
                         appendOnly,
                         new SlotHandOver(
                                 loop, network::toPeer, settings, replication, seat::member),
-                        () -> shutDown.complete(true));
+                        () -> shutDown.complete(true),
+                        this::isolate,
+                        stop);
+        stallWatch = new StallWatch(StallWatch.POLL_MS, loop::idleMs, persistence::savedBytes);
         server = new RespServer(loop, transport, settings, network, clients, processor, stats);
         undo.addFirst(server::close);
         server.bind();
@@ -669,21 +668,21 @@ public final class Node implements AutoCloseable, NodeServices {
     ///
     /// @param options the directive that has the options for the signal that came
     public void signal(Setting<List<String>> options) {
-        offer(() -> shutdown.signal(options, loop.nowMs()));
+        shutdown.signal(options);
     }
 
     /// Waits for the end that [#signal] has begun, however long it takes, because saving the data set may fail for a while. It gives
     /// up only if the loop has stalled. Any thread but the loop.
     public void awaitDrained() {
-        // A loop that does not turn cannot report that it is done.
-        while (!shutDown.copy()
-                .completeOnTimeout(false, DRAIN_POLL_MS, TimeUnit.MILLISECONDS)
-                .join()) {
-            if (loop.idleMs() > STALLED_MS) {
-                LOG.warn("not drained: the loop has stalled ms={}", loop.idleMs());
-                return;
-            }
-        }
+        stallWatch.await(shutDown);
+    }
+
+    /// Keeps a data set that holds half a script from reaching clients, files and other nodes, until the node is closed.
+    private void isolate() {
+        replication.log().abandon();
+        snapshots.forbid();
+        slotMoves.close();
+        clients.close();
     }
 
     @Override
@@ -823,7 +822,11 @@ public final class Node implements AutoCloseable, NodeServices {
             return;
         }
         try {
-            closeAll();
+            // Closing needs the loop, and frees the memory that a stalled loop may still use.
+            var turned = new CompletableFuture<Boolean>();
+            if (!loop.offer(() -> turned.complete(true)) || stallWatch.await(turned)) {
+                closeAll();
+            }
         } finally {
             closed.complete(true);
         }

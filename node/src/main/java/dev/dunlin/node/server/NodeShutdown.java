@@ -16,6 +16,7 @@ import dev.dunlin.node.replication.Replication;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +37,10 @@ import org.slf4j.LoggerFactory;
 /// A node that was told to end by a signal but cannot save keeps serving, as Redis does. It tries again every few seconds,
 /// because a service manager sends the signal only once.
 ///
-/// Thread: owned by the node's loop.
+/// A running script keeps the loop from all of this, so it asks [#stopsScript] now and then. If it is stopped after it has written,
+/// the node ends at once and saves nothing, because there is no way to undo half a script.
+///
+/// Thread: owned by the node's loop, except for [#signal].
 final class NodeShutdown implements Shutdown {
     private static final Logger LOG = LoggerFactory.getLogger(NodeShutdown.class);
 
@@ -45,6 +49,12 @@ final class NodeShutdown implements Shutdown {
     /// The node leaves when it has redirected no client for this long. A client that is in use sends
     /// a command at least this often.
     private static final long REDIRECTING_MS = 1000;
+
+    /// How long a script may keep a shutdown waiting if stopping it loses nothing.
+    private static final long SCRIPT_GRACE_MS = 1000;
+
+    /// A signal whose task has not run yet.
+    private record Signal(Setting<List<String>> options, long receivedMs) {}
 
     private enum State {
         SERVING,
@@ -64,6 +74,19 @@ final class NodeShutdown implements Shutdown {
     private final AppendOnlyFile appendOnly;
     private final SlotHandOver handOver;
     private final Runnable end;
+    private final Runnable isolate;
+    private final Runnable fail;
+    private final AtomicReference<@Nullable Signal> pendingSignal = new AtomicReference<>();
+
+    /// A SHUTDOWN that came during a script, and whose task has not run yet.
+    private @Nullable Manner pendingCommand;
+
+    /// When [#check] last ran.
+    private long checkedMs;
+
+    /// Whether [#endWithoutSaving] was called.
+    private boolean isolated;
+
     private final Set<Client> waiting = new LinkedHashSet<>();
     private State state = State.SERVING;
     private Manner manner = Manner.of(List.of());
@@ -83,6 +106,8 @@ final class NodeShutdown implements Shutdown {
 
     /// @param retryHeld called when writes are allowed again, for the commands that waited for that
     /// @param end called once, on the loop, when the node may end
+    /// @param isolate keeps the data set from reaching clients, files and other nodes
+    /// @param fail called instead of `end` when the node ends without the save that was asked for
     NodeShutdown(
             NodeLoop loop,
             Settings settings,
@@ -92,7 +117,9 @@ final class NodeShutdown implements Shutdown {
             DumpSaver persistence,
             AppendOnlyFile appendOnly,
             SlotHandOver handOver,
-            Runnable end) {
+            Runnable end,
+            Runnable isolate,
+            Runnable fail) {
         this.loop = loop;
         this.settings = settings;
         this.guards = guards;
@@ -102,6 +129,8 @@ final class NodeShutdown implements Shutdown {
         this.appendOnly = appendOnly;
         this.handOver = handOver;
         this.end = end;
+        this.isolate = isolate;
+        this.fail = fail;
     }
 
     @Override
@@ -110,11 +139,78 @@ final class NodeShutdown implements Shutdown {
         begin(wanted, nowMs);
     }
 
-    /// Same as SHUTDOWN, but on a signal: no client waits for the outcome.
-    void signal(Setting<List<String>> options, long nowMs) {
+    @Override
+    public void beginAfterScript(Client client, Manner wanted) {
+        waiting.add(client);
+        pendingCommand = wanted;
+        // Not now: the script may be part of a transaction, which is half in the log.
+        loop.submit(() -> {
+            loop.turn();
+            pendingCommand = null;
+            begin(wanted, loop.nowMs());
+        });
+    }
+
+    /// Same as SHUTDOWN, but on a signal: no client waits for the outcome. Any thread.
+    void signal(Setting<List<String>> options) {
+        pendingSignal.compareAndSet(null, new Signal(options, loop.clock().nowMs()));
+        loop.offer(() -> {
+            loop.turn();
+            pendingSignal.set(null);
+            retry.cancel();
+            signalOptions = options;
+            begin(Manner.of(settings.get(options)), loop.nowMs());
+        });
+    }
+
+    @Override
+    public boolean stopsScript(boolean hasWritten) {
+        if (isolated
+                || (pendingCommand != null && (!hasWritten || pendingCommand.save() == Save.NO))) {
+            return true;
+        }
+        Signal signal = pendingSignal.get();
+        if (signal == null && state == State.SERVING) {
+            return false;
+        }
+        long sinceMs = signal != null && state == State.SERVING ? signal.receivedMs : checkedMs;
+        long graceMs =
+                hasWritten && wantedManner().save() != Save.NO
+                        ? Math.max(
+                                SCRIPT_GRACE_MS, settings.get(Directives.SHUTDOWN_TIMEOUT) * 1000L)
+                        : SCRIPT_GRACE_MS;
+        return loop.clock().nowMs() - sinceMs >= graceMs;
+    }
+
+    private Manner wantedManner() {
+        Signal signal = pendingSignal.get();
+        if (pendingCommand != null) {
+            return pendingCommand;
+        }
+        return signal != null && state == State.SERVING
+                ? Manner.of(settings.get(signal.options))
+                : manner;
+    }
+
+    @Override
+    public void endWithoutSaving() {
+        if (isolated) {
+            return;
+        }
+        boolean asked = wantedManner().save() == Save.NO;
+        isolated = true;
+        state = State.ENDED;
         retry.cancel();
-        signalOptions = options;
-        begin(Manner.of(settings.get(options)), nowMs);
+        handOver.cancel();
+        guards.pauseForShutdown(true);
+        isolate.run();
+        if (asked) {
+            end.run();
+        } else {
+            LOG.error(
+                    "ending without saving: a script has written and did not finish within shutdown-timeout");
+            fail.run();
+        }
     }
 
     @Override
@@ -166,6 +262,7 @@ final class NodeShutdown implements Shutdown {
 
     /// Enters the next state if it is time to. Also called on every tick.
     void check(long nowMs) {
+        checkedMs = nowMs;
         if (state == State.HANDING_OVER) {
             checkHandOver(nowMs);
         }
@@ -270,7 +367,7 @@ final class NodeShutdown implements Shutdown {
         Setting<List<String>> options = signalOptions;
         if (options != null) {
             retry.cancel();
-            retry = loop.timer(RETRY_MS, () -> signal(options, loop.nowMs()));
+            retry = loop.timer(RETRY_MS, () -> signal(options));
         }
     }
 

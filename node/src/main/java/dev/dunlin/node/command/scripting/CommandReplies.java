@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.scripting;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.lua.LuaNumbers;
 import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
@@ -41,14 +38,17 @@ final class CommandReplies {
         return value(state);
     }
 
-    private byte[] line() {
-        long start = at;
-        while (Memory.getByte(at) != '\r') {
-            at++;
+    private LuaString line(LuaState state) {
+        long end = at;
+        while (Memory.getByte(end) != '\r') {
+            end++;
         }
-        byte[] line = CommandContext.copy(start, (int) (at - start));
-        at += 2;
-        return line;
+        return text((int) (end - at), state);
+    }
+
+    /// {@return a string of these bytes of native memory}
+    static LuaString copy(long address, int bytes, LuaState state) {
+        return LuaString.create(state, bytes, text -> Memory.copyOut(address, text, 0, bytes));
     }
 
     private long number() {
@@ -67,6 +67,7 @@ final class CommandReplies {
     }
 
     private @Nullable Object value(LuaState state) {
+        state.step();
         int type = Memory.getByte(at++);
         return switch (type) {
             case ':' -> (double) number();
@@ -74,8 +75,8 @@ final class CommandReplies {
                 int bytes = (int) number();
                 yield bytes < 0 ? (Object) false : text(bytes, state);
             }
-            case '+' -> field(OK, LuaString.wrap(line()), state);
-            case '-' -> RespError.ofBytes(new String(line(), ISO_8859_1));
+            case '+' -> field(OK, line(state), state);
+            case '-' -> RespError.ofBytes(RedisLibrary.errorText(line(state)));
             case '*', '>' -> {
                 long count = number();
                 yield count < 0 ? (Object) false : array(count, state);
@@ -84,16 +85,16 @@ final class CommandReplies {
                 at += 2;
                 yield null;
             }
-            case '#' -> line()[0] == 't';
-            case ',' -> field(DOUBLE, LuaNumbers.parse(line()), state);
-            case '(' -> field(BIG_NUMBER, LuaString.wrap(line()), state);
+            case '#' -> line(state).bytes()[0] == 't';
+            case ',' -> field(DOUBLE, LuaNumbers.convert(line(state)), state);
+            case '(' -> field(BIG_NUMBER, line(state), state);
             case '%' -> field(MAP, map(number(), state), state);
             case '~' -> field(SET, set(number(), state), state);
             case '=' -> {
                 LuaString text = text((int) number(), state);
                 var parts = new LuaTable(state);
-                parts.set(FORMAT, text.part(0, 3));
-                parts.set(STRING, text.part(4, text.length()));
+                parts.set(FORMAT, text.part(state, 0, 3));
+                parts.set(STRING, text.part(state, 4, text.length()));
                 yield field(VERBATIM, parts, state);
             }
             default -> throw new IllegalStateException("no type of reply: " + type);
@@ -101,8 +102,7 @@ final class CommandReplies {
     }
 
     private LuaString text(int bytes, LuaState state) {
-        state.allocate(bytes);
-        LuaString text = LuaString.wrap(CommandContext.copy(at, bytes));
+        LuaString text = copy(at, bytes, state);
         at += bytes + 2;
         return text;
     }

@@ -21,6 +21,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.Handler;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.command.HelpText;
 import dev.dunlin.node.command.KeySpec;
 import dev.dunlin.node.command.TextGlob;
@@ -45,6 +46,12 @@ final class FunctionCommands {
     private static final RespError NOT_FOUND = RespError.of("ERR Function not found");
     private static final RespError NO_LIBRARY = RespError.of("ERR Library not found");
 
+    /// What an argument takes in the copy for FUNCTION STATS, besides its bytes.
+    private static final int ARGUMENT_BYTES = 24;
+
+    /// A payload is built in a buffer that grows, and then copied.
+    private static final int PAYLOAD_COPIES = 3;
+
     private final Scripting scripting;
     private @Nullable FunctionRegistry registry;
 
@@ -64,10 +71,10 @@ final class FunctionCommands {
             command("function|flush",   -2, this::flush,             "scripting", WRITE, NOSCRIPT),
             command("function|help",     2, FunctionCommands::help,  "scripting", LOADING, STALE),
             command("function|kill",     2, this::kill,              "scripting", NOSCRIPT, ALLOW_BUSY),
-            command("function|list",    -2, this::list,              "scripting", NOSCRIPT),
-            command("function|load",    -3, guarded(this::load),     "scripting", WRITE, DENYOOM, NOSCRIPT),
-            command("function|restore", -3, guarded(this::restore),  "scripting", WRITE, DENYOOM, NOSCRIPT),
-            command("function|stats",    2, this::stats,             "scripting", NOSCRIPT, ALLOW_BUSY))));
+            command("function|list",    -2, guarded(this::list),     "scripting", NOSCRIPT).runningScripts(),
+            command("function|load",    -3, guarded(this::load),     "scripting", WRITE, DENYOOM, NOSCRIPT).runningScripts(),
+            command("function|restore", -3, guarded(this::restore),  "scripting", WRITE, DENYOOM, NOSCRIPT).runningScripts(),
+            command("function|stats",    2, guarded(this::stats),    "scripting", NOSCRIPT, ALLOW_BUSY).runningScripts())));
     }
     // spotless:on
 
@@ -78,7 +85,7 @@ final class FunctionCommands {
                     new FunctionRegistry(
                             ctx.keyspace().libraries(),
                             ctx.services().stats(),
-                            scripting.runner(ctx).createState());
+                            scripting.runner(ctx));
             registry = known;
         }
         return known;
@@ -97,15 +104,19 @@ final class FunctionCommands {
                 RedisLibrary.table(state, args, 3, firstArgument),
                 RedisLibrary.table(state, args, firstArgument, args.count())
             };
+            long copyBytes = 0;
+            for (int i = 0; i < args.count(); i++) {
+                copyBytes += ARGUMENT_BYTES + (long) args.bytes(i);
+            }
+            state.allocate(copyBytes);
             var run =
                     new ScriptRun(
                             function.name(),
                             true,
-                            function.code(),
                             function.flags(),
                             readOnly,
                             Arrays.asList(args.copyAll()));
-            scripting.runner(ctx).run(state, run, arguments, reply);
+            scripting.runner(ctx).run(state, run, function.code(), arguments, reply);
         });
     }
 
@@ -122,16 +133,31 @@ final class FunctionCommands {
             }
             replace = true;
         }
-        byte[] text = args.copy(args.count() - 1);
+        FunctionLibraries stored = ctx.keyspace().libraries();
+        if (ctx.client().fromPrimary()) {
+            byte[] text = args.copy(args.count() - 1);
+            stored.put(text);
+            ctx.changed();
+            reply.bulk(FunctionLibraries.name(text));
+            return;
+        }
+        FunctionRegistry.requireTextRoom(args.bytes(args.count() - 1));
         FunctionRegistry functions = registry(ctx);
-        Library library = functions.load(text);
-        if (!replace && functions.libraries().containsKey(library.name())) {
+        functions.refresh();
+        Library library = functions.load(args.copy(args.count() - 1), System.nanoTime());
+        if (!replace && stored.byName().containsKey(library.name())) {
             throw exists("Library '" + library.name() + "' already exists");
         }
         requireNewNames(functions, library);
-        ctx.keyspace().libraries().put(text);
+        FunctionRegistry.requireTextRoom(stored.bytes() + addedBytes(stored, library));
+        functions.put(library);
         ctx.changed();
         reply.bulk(library.name());
+    }
+
+    private static long addedBytes(FunctionLibraries stored, Library library) {
+        byte[] old = stored.byName().get(library.name());
+        return (long) library.text().length - (old == null ? 0 : old.length);
     }
 
     private static CommandException exists(String text) {
@@ -139,20 +165,22 @@ final class FunctionCommands {
     }
 
     private static void requireNewNames(FunctionRegistry functions, Library library) {
-        for (Library other : functions.libraries().values()) {
-            for (String name : library.functions().keySet()) {
-                if (!other.name().equals(library.name()) && other.functions().containsKey(name)) {
-                    throw exists("Function " + name + " already exists");
-                }
-            }
+        String taken = functions.conflict(library);
+        if (taken != null) {
+            throw exists("Function " + taken + " already exists");
         }
     }
 
     private void delete(CommandContext ctx, Args args, ReplyWriter reply) {
-        if (!registry(ctx).libraries().containsKey(args.text(2))) {
+        if (!ctx.keyspace().libraries().byName().containsKey(args.text(2))) {
             throw new CommandException(NO_LIBRARY);
         }
-        ctx.keyspace().libraries().remove(args.text(2));
+        FunctionRegistry known = registry;
+        if (known == null) {
+            ctx.keyspace().libraries().remove(args.text(2));
+        } else {
+            known.remove(args.text(2));
+        }
         ctx.changed();
         reply.ok();
     }
@@ -163,12 +191,20 @@ final class FunctionCommands {
             throw new CommandException(
                     RespError.of("ERR FUNCTION FLUSH only supports SYNC|ASYNC option"));
         }
-        ctx.keyspace().libraries().clear();
+        clear(ctx);
         ctx.changed();
         reply.ok();
     }
 
+    private void clear(CommandContext ctx) {
+        ctx.keyspace().libraries().clear();
+        if (registry != null) {
+            registry.forgetReplaced();
+        }
+    }
+
     private void dump(CommandContext ctx, Args args, ReplyWriter reply) {
+        HeapRoom.require(PAYLOAD_COPIES * ctx.keyspace().libraries().bytes());
         reply.bulk(FunctionPayload.write(ctx.keyspace().libraries().sources()));
     }
 
@@ -185,30 +221,55 @@ final class FunctionCommands {
         byte[] payload = args.copy(2);
         List<byte[]> texts;
         try {
-            texts = FunctionPayload.read(payload);
+            // Compressed texts can be many times as long as the payload.
+            texts =
+                    FunctionPayload.read(
+                            payload,
+                            ctx.client().fromPrimary()
+                                    ? _ -> {}
+                                    : FunctionRegistry::requireTextRoom);
         } catch (RdbFormatException e) {
             throw new CommandException(RespError.of("ERR " + e.reason()));
         }
+        if (ctx.client().fromPrimary()) {
+            if (flush) {
+                clear(ctx);
+            }
+            texts.forEach(ctx.keyspace().libraries()::put);
+        } else {
+            restore(ctx, texts, flush, replace);
+        }
+        ctx.changed();
+        reply.ok();
+    }
+
+    private void restore(CommandContext ctx, List<byte[]> texts, boolean flush, boolean replace) {
+        FunctionLibraries stored = ctx.keyspace().libraries();
         FunctionRegistry functions = registry(ctx);
+        if (!flush) {
+            functions.refresh();
+        }
         // Load all of them before anything changes.
         List<Library> added = new ArrayList<>();
+        long bytes = stored.bytes();
+        long startedNs = System.nanoTime();
         for (byte[] text : texts) {
-            Library library = functions.load(text);
+            Library library = functions.load(text, startedNs);
             if (!flush) {
-                if (!replace && functions.libraries().containsKey(library.name())) {
+                if (!replace && stored.byName().containsKey(library.name())) {
                     throw exists("Library " + library.name() + " already exists");
                 }
                 requireNewNames(functions, library);
+                bytes += addedBytes(stored, library);
             }
             added.add(library);
         }
-        FunctionLibraries kept = ctx.keyspace().libraries();
         if (flush) {
-            kept.clear();
+            clear(ctx);
+        } else {
+            FunctionRegistry.requireTextRoom(bytes);
         }
-        added.forEach(library -> kept.put(library.text()));
-        ctx.changed();
-        reply.ok();
+        added.forEach(functions::put);
     }
 
     private void list(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -231,7 +292,7 @@ final class FunctionCommands {
             }
         }
         List<Library> shown = new ArrayList<>();
-        for (Library library : registry(ctx).libraries().values()) {
+        for (Library library : registry(ctx).libraries()) {
             if (pattern == null || pattern.matches(library.name())) {
                 shown.add(library);
             }

@@ -1,41 +1,46 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.scripting;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.KeyspaceStats;
+import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.keyspace.FunctionLibraries;
-import dev.dunlin.node.lua.Arguments;
-import dev.dunlin.node.lua.Builtin;
-import dev.dunlin.node.lua.LuaError;
 import dev.dunlin.node.lua.LuaFunction;
 import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
-import dev.dunlin.node.lua.LuaTable;
-import dev.dunlin.node.lua.Ops;
-import dev.dunlin.node.lua.compile.Compiler;
 import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The functions of all libraries, ready to be called.
 ///
-/// The texts of the libraries are part of the data set ([FunctionLibraries]), which may be replaced at any time: by a load, a full sync or a
-/// command. So this registry checks at each use whether they have changed, and then compiles what is new.
+/// The texts of the libraries are part of the data set ([FunctionLibraries]). Those of a file or a primary are stored without running them,
+/// so no limit of time or memory can make a node refuse them. This registry loads them at the next use of a function.
 ///
 /// Thread: owned by the node's loop.
 final class FunctionRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(FunctionRegistry.class);
-    private static final String SOURCE_NAME = "user_function";
-    private static final LuaString REDIS = LuaString.of("redis");
-    private static final LuaString REGISTER = LuaString.of("register_function");
+
+    /// Saves and FUNCTION DUMP copy the texts.
+    private static final long TEXT_BYTES_MAX = HeapBudget.queueBytesMax();
+
+    /// What a new library must leave free for running scripts. Nobody knows how much its top level keeps, so the heap is measured.
+    private static final long FREE_BYTES_MIN = HeapBudget.maxBytes() / 5;
+
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final RespError NO_ROOM =
+            RespError.of(
+                    "ERR no memory for more function libraries; use FUNCTION DELETE, or start the node with a larger DUNLIN_HEAP");
 
     /// A function that a library has registered.
     record Function(
@@ -47,14 +52,22 @@ final class FunctionRegistry {
     private final FunctionLibraries texts;
     private final KeyspaceStats stats;
     private final LuaState state;
-    private final Map<String, Library> libraries = new LinkedHashMap<>();
-    private final Map<String, Function> functions = new LinkedHashMap<>();
+    private final LibraryLoader loader;
+    private final Map<String, Library> libraries = new HashMap<>();
+
+    /// The library of each function.
+    private final Map<String, Library> owners = new HashMap<>();
+
+    /// Stored texts whose load has failed or was killed, by name.
+    private final Map<String, byte[]> failed = new LinkedHashMap<>();
+
     private long seen = -1;
 
-    FunctionRegistry(FunctionLibraries texts, KeyspaceStats stats, LuaState state) {
+    FunctionRegistry(FunctionLibraries texts, KeyspaceStats stats, ScriptRunner runner) {
         this.texts = texts;
         this.stats = stats;
-        this.state = state;
+        this.state = runner.createState();
+        this.loader = new LibraryLoader(runner, state);
     }
 
     LuaState state() {
@@ -63,230 +76,147 @@ final class FunctionRegistry {
 
     /// {@return a function, null when there is none of this name}
     @Nullable Function find(String name) {
-        refresh();
-        return functions.get(name);
+        if (!refresh() && !failed.isEmpty()) {
+            retryFailed(name);
+        }
+        Library owner = owners.get(name);
+        return owner == null ? null : owner.functions.get(name);
     }
 
-    Map<String, Library> libraries() {
-        refresh();
-        return libraries;
+    /// Loads failed libraries again until one has this function, because the cause, such as a full heap, may be gone. One that fails again
+    /// goes to the end of the list, so that the next call tries the others.
+    private void retryFailed(String function) {
+        long startedNs = System.nanoTime();
+        for (int left = failed.size();
+                left > 0
+                        && !owners.containsKey(function)
+                        && System.nanoTime() - startedNs < RETRY_NS;
+                left--) {
+            String name = failed.keySet().iterator().next();
+            loadStored(name, Objects.requireNonNull(failed.remove(name)), true, startedNs);
+        }
     }
 
-    /// Loads libraries that are new, and forgets those that are gone.
-    void refresh() {
+    /// {@return the libraries that can be used, in the order of the data set}
+    List<Library> libraries() {
+        refresh();
+        List<Library> all = new ArrayList<>();
+        for (String name : texts.byName().keySet()) {
+            Library library = libraries.get(name);
+            if (library != null) {
+                all.add(library);
+            }
+        }
+        return all;
+    }
+
+    /// Loads stored libraries that are new, and forgets those that are gone.
+    ///
+    /// @return whether the stored libraries had changed
+    boolean refresh() {
         if (seen == texts.changes()) {
-            return;
+            return false;
         }
         seen = texts.changes();
-        Map<String, Library> before = new LinkedHashMap<>(libraries);
-        libraries.clear();
-        functions.clear();
-        for (byte[] text : texts.sources()) {
-            Library known =
-                    before.values().stream()
-                            .filter(l -> Arrays.equals(l.text, text))
-                            .findFirst()
-                            .orElse(null);
-            try {
-                Library library = known != null ? known : load(text);
-                libraries.put(library.name, library);
-                functions.putAll(library.functions);
-            } catch (CommandException e) {
-                // It came with a file or from the primary, so nobody can be told but the log.
-                LOG.error("function library cannot be used reason=\"{}\"", e.getMessage());
+        forgetReplaced();
+        long startedNs = System.nanoTime();
+        for (Map.Entry<String, byte[]> text : new LinkedHashMap<>(texts.byName()).entrySet()) {
+            if (!libraries.containsKey(text.getKey()) && !failed.containsKey(text.getKey())) {
+                loadStored(text.getKey(), text.getValue(), false, startedNs);
             }
         }
-        stats.functions = functions.size();
+        return true;
     }
 
-    /// Compiles a library and lets it register its functions. It is not added anywhere yet.
-    ///
-    /// @throws CommandException when that fails
-    Library load(byte[] text) {
-        String source = new String(text, ISO_8859_1);
-        int lineEnd = source.indexOf('\n');
-        String name = libraryName(lineEnd < 0 ? source : source.substring(0, lineEnd));
-        LuaFunction code;
+    /// Frees the libraries whose texts are no longer stored. It runs no code of theirs.
+    void forgetReplaced() {
+        Map<String, byte[]> stored = texts.byName();
+        failed.entrySet()
+                .removeIf(text -> !Arrays.equals(text.getValue(), stored.get(text.getKey())));
+        for (Library library : List.copyOf(libraries.values())) {
+            if (!Arrays.equals(library.text, stored.get(library.name))) {
+                forget(library.name);
+            }
+        }
+    }
+
+    private void loadStored(String name, byte[] text, boolean withDeadline, long startedNs) {
         try {
-            code = Compiler.compile(text, SOURCE_NAME, state);
-        } catch (LuaError e) {
-            throw refusal("Error compiling function: " + Ops.rawText(e.value()));
+            register(loader.load(text, withDeadline, startedNs));
+        } catch (CommandException e) {
+            // It came with a file or from the primary, so nobody can be told but the log.
+            LOG.error(
+                    "function library cannot be used name={} reason=\"{}\"", name, e.getMessage());
+            failed.put(name, text);
         }
-        Map<String, Function> registered = new LinkedHashMap<>();
-        LuaTable redis = (LuaTable) java.util.Objects.requireNonNull(state.globals.get(REDIS));
-        redis.set(
-                REGISTER,
-                new Builtin(
-                        "register_function",
-                        arguments -> {
-                            Function function = function(arguments);
-                            if (registered.put(function.name, function) != null) {
-                                throw failure("Function already exists in the library");
-                            }
-                            return LuaFunction.NONE;
-                        }));
-        try {
-            code.call0();
-        } catch (LuaError e) {
-            throw refusal("Error registering functions: " + message(e));
-        } finally {
-            redis.set(REGISTER, null);
-            state.endScript();
-        }
-        if (registered.isEmpty()) {
-            throw refusal("No functions registered");
-        }
-        return new Library(name, text, registered);
     }
 
-    private static String message(LuaError e) {
-        return e.value() instanceof LuaTable table
-                        && table.get(RedisLibrary.ERR) instanceof LuaString text
-                ? text.toString()
-                : "ERR " + Ops.rawText(e.value());
-    }
-
-    private static CommandException refusal(String text) {
-        return new CommandException(RespError.ofBytes("ERR " + text));
-    }
-
-    private LuaError failure(String text) {
-        return LuaError.of(RedisLibrary.errorTable(RespError.ofBytes("ERR " + text), state));
-    }
-
-    private static boolean isName(String name) {
-        return !name.isEmpty()
-                && name.chars()
-                        .allMatch(c ->
-                                (c >= 'a' && c <= 'z')
-                                        || (c >= 'A' && c <= 'Z')
-                                        || (c >= '0' && c <= '9')
-                                        || c == '_');
-    }
-
-    private static final String NAMES =
-            "Library names can only contain letters, numbers, or underscores(_) and must be at least"
-                    + " one character long";
-
-    /// {@return the name in a library's first line}
+    /// {@return a library that a client has sent; it is not added yet}
     ///
-    /// @param line `#!lua name=mylib`
-    static String libraryName(String line) {
-        if (!line.startsWith("#!")) {
-            throw refusal("Missing library metadata");
-        }
-        List<String> words = List.of(line.substring(2).strip().split("\\s+", -1));
-        String name = null;
-        for (String word : words.subList(1, words.size())) {
-            if (!word.startsWith("name=")) {
-                throw refusal("Invalid metadata value given: " + word);
-            }
-            if (name != null) {
-                throw refusal("Invalid metadata value, name argument was given multiple times");
-            }
-            name = word.substring("name=".length());
-        }
-        if (name == null) {
-            throw refusal("Library name was not given");
-        }
-        if (!isName(name)) {
-            throw refusal(NAMES);
-        }
-        if (!words.getFirst().equalsIgnoreCase("lua")) {
-            throw refusal("Engine '" + words.getFirst() + "' not found");
-        }
-        return name;
+    /// @param startedNs when the command began
+    /// @throws CommandException when it is not valid, takes too long, or leaves too little memory
+    Library load(byte[] text, long startedNs) {
+        Library library = loader.load(text, true, startedNs);
+        // A library that replaces one of its size must fit even when no other would.
+        boolean replaces = texts.byName().containsKey(library.name);
+        CommandException.check(
+                LuaState.hasRoom(replaces ? FREE_BYTES_MIN / 2 : FREE_BYTES_MIN), NO_ROOM);
+        return library;
     }
 
-    private Function function(Arguments arguments) {
-        if (arguments.count() == 1) {
-            if (arguments.get(0) instanceof LuaTable named) {
-                return function(named);
-            }
-            throw failure(
-                    "calling redis.register_function with a single argument is only applicable to Lua"
-                            + " table (representing named arguments).");
-        }
-        if (arguments.count() != 2) {
-            throw failure("wrong number of arguments to redis.register_function");
-        }
-        if (!(arguments.get(0) instanceof LuaString name)) {
-            throw failure("first argument to redis.register_function must be a string");
-        }
-        if (!(arguments.get(1) instanceof LuaFunction code)) {
-            throw failure("second argument to redis.register_function must be a function");
-        }
-        return function(name, code, ScriptFlags.of(List.of()), null);
+    /// @throws CommandException unless the texts of all libraries may take so many bytes
+    static void requireTextRoom(long bytes) {
+        CommandException.check(bytes <= TEXT_BYTES_MAX, NO_ROOM);
     }
 
-    private Function function(
-            LuaString name, LuaFunction code, ScriptFlags flags, @Nullable LuaString description) {
-        if (!isName(name.toString())) {
-            throw failure(NAMES);
-        }
-        return new Function(name.toString(), code, flags, description);
-    }
-
-    private Function function(LuaTable named) {
-        LuaString name = null;
-        LuaFunction code = null;
-        LuaString description = null;
-        List<String> flags = new ArrayList<>();
-        for (int place = named.after(-1); place >= 0; place = named.after(place)) {
-            Object value = named.valueAt(place);
-            String key = Ops.rawText(named.keyAt(place));
-            switch (key) {
-                case "function_name" -> {
-                    if (!(value instanceof LuaString text)) {
-                        throw failure(
-                                "function_name argument given to redis.register_function must be a"
-                                        + " string");
-                    }
-                    name = text;
-                }
-                case "description" -> {
-                    if (!(value instanceof LuaString text)) {
-                        throw failure(
-                                "description argument given to redis.register_function must be a"
-                                        + " string");
-                    }
-                    description = text;
-                }
-                case "callback" -> {
-                    if (!(value instanceof LuaFunction function)) {
-                        throw failure(
-                                "callback argument given to redis.register_function must be a"
-                                        + " function");
-                    }
-                    code = function;
-                }
-                case "flags" -> flags.addAll(flags(value));
-                default -> throw failure("unknown argument given to redis.register_function");
+    /// {@return a function of this library that another library has too, or null}
+    @Nullable String conflict(Library library) {
+        for (String name : library.functions.keySet()) {
+            Library owner = owners.get(name);
+            if (owner != null && !owner.name.equals(library.name)) {
+                return name;
             }
         }
-        if (name == null) {
-            throw failure("redis.register_function must get a function name argument");
-        }
-        if (code == null) {
-            throw failure("redis.register_function must get a callback argument");
-        }
-        return function(name, code, ScriptFlags.of(flags), description);
+        return null;
     }
 
-    private List<String> flags(@Nullable Object value) {
-        if (!(value instanceof LuaTable table)) {
-            throw failure(
-                    "flags argument to redis.register_function must be a table representing function"
-                            + " flags");
+    /// Stores a library in the data set, in place of one with the same name.
+    void put(Library library) {
+        change(() -> texts.put(library.text));
+        forget(library.name);
+        register(library);
+    }
+
+    /// Removes a library from the data set.
+    void remove(String name) {
+        change(() -> texts.remove(name));
+        forget(name);
+    }
+
+    /// Makes a change that the caller follows here, so that [#refresh] need not compare all libraries.
+    private void change(Runnable change) {
+        boolean current = seen == texts.changes();
+        change.run();
+        if (current) {
+            seen = texts.changes();
         }
-        List<String> flags = new ArrayList<>();
-        for (int i = 1; table.get(i) != null; i++) {
-            String flag = Ops.rawText(table.get(i));
-            if (!ScriptFlags.isFlag(flag)) {
-                throw failure("unknown flag given");
+    }
+
+    private void register(Library library) {
+        libraries.put(library.name, library);
+        library.functions.keySet().forEach(name -> owners.put(name, library));
+        stats.functions = owners.size();
+    }
+
+    private void forget(String name) {
+        failed.remove(name);
+        Library old = libraries.remove(name);
+        if (old != null) {
+            for (String function : old.functions.keySet()) {
+                owners.computeIfPresent(
+                        function, (_, owner) -> owner.name.equals(name) ? null : owner);
             }
-            flags.add(flag);
+            stats.functions = owners.size();
         }
-        return flags;
     }
 }

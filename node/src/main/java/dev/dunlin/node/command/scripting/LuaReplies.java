@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.node.command.KeyspaceStats;
 import dev.dunlin.node.lua.LuaNumbers;
+import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.lua.LuaTable;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param stats count the errors that the script has made up
 /// @param resp3 whether the script has asked for the types of RESP3, so that true stays true
-record LuaReplies(ReplyWriter reply, boolean resp3, KeyspaceStats stats) {
+record LuaReplies(ReplyWriter reply, boolean resp3, KeyspaceStats stats, LuaState state) {
     /// How many tables within each other are written. Redis stops at about as many.
     private static final int DEPTH_MAX = 2000;
 
@@ -27,6 +28,11 @@ record LuaReplies(ReplyWriter reply, boolean resp3, KeyspaceStats stats) {
     }
 
     private void write(@Nullable Object value, int depth) {
+        // A few tables that contain each other can stand for an endless reply.
+        state.step();
+        if (reply.isDropping()) {
+            return;
+        }
         if (depth > DEPTH_MAX) {
             reply.error(TOO_DEEP);
             return;
@@ -50,12 +56,14 @@ record LuaReplies(ReplyWriter reply, boolean resp3, KeyspaceStats stats) {
 
     private void table(LuaTable table, int depth) {
         if (table.get(RedisLibrary.ERR) instanceof LuaString text) {
-            RespError error = RespError.ofBytes(text.toString());
+            RespError error = RespError.ofBytes(RedisLibrary.errorText(text));
             reply.error(error);
             if (!Boolean.TRUE.equals(table.get(RedisLibrary.COUNTED))) {
                 stats.countError(error);
             }
         } else if (table.get(CommandReplies.OK) instanceof LuaString status) {
+            // The writer makes a copy.
+            state.allocate(status.length());
             reply.simple(status.bytes());
         } else if (table.get(CommandReplies.DOUBLE) instanceof Double number) {
             reply.number(number);

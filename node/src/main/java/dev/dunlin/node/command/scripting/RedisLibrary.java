@@ -4,12 +4,14 @@ package dev.dunlin.node.command.scripting;
 import dev.dunlin.node.config.Version;
 import dev.dunlin.node.lua.Arguments;
 import dev.dunlin.node.lua.Builtin;
+import dev.dunlin.node.lua.LuaBuffer;
 import dev.dunlin.node.lua.LuaError;
 import dev.dunlin.node.lua.LuaFunction;
 import dev.dunlin.node.lua.LuaNumbers;
 import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.lua.LuaTable;
+import dev.dunlin.node.lua.Ops;
 import dev.dunlin.node.lua.library.Libraries;
 import dev.dunlin.node.resp.RespError;
 import java.security.MessageDigest;
@@ -31,7 +33,21 @@ final class RedisLibrary {
 
     private static final int REPLICATION_ALL = 3;
 
+    private static final int ERROR_BYTES_MAX = 64 * 1024;
+
+    /// The log cuts longer messages.
+    private static final int LOG_BYTES_MAX = 16 * 1024;
+
+    private static final LuaString DEFAULT_CODE = LuaString.of("ERR ");
+
     private RedisLibrary() {}
+
+    /// {@return the text of a value for an error reply, cut after 64 KiB}
+    static String errorText(@Nullable Object value) {
+        return value instanceof LuaString text
+                ? text.abbreviated(ERROR_BYTES_MAX)
+                : Ops.rawText(value);
+    }
 
     static void open(LuaState state, ScriptCalls calls) {
         Libraries.open(state);
@@ -79,7 +95,7 @@ final class RedisLibrary {
     /// {@return an error as a table, which is how scripts see it}
     static LuaTable errorTable(RespError error, LuaState state) {
         var table = new LuaTable(state, 0, 2);
-        table.set(ERR, LuaString.wrap(error.line()));
+        table.set(ERR, LuaString.copy(state, error.line(), 0, error.line().length));
         return table;
     }
 
@@ -115,10 +131,18 @@ final class RedisLibrary {
             table.set(ERR, LuaString.of("ERR wrong number or type of arguments"));
             return table;
         }
-        String message =
-                text.toString().startsWith("-") ? text.toString().substring(1) : text.toString();
+        byte[] bytes = text.bytes();
+        int start = bytes.length > 0 && bytes[0] == '-' ? 1 : 0;
         // The first word is the code, by which clients tell errors apart.
-        table.set(ERR, LuaString.of(message.indexOf(' ') < 0 ? "ERR " + message : message));
+        int space = start;
+        while (space < bytes.length && bytes[space] != ' ') {
+            space++;
+        }
+        LuaString code = space == bytes.length ? DEFAULT_CODE : LuaString.EMPTY;
+        var message = new LuaBuffer(state, (long) code.length() + bytes.length - start);
+        message.write(code);
+        message.write(bytes, start, bytes.length);
+        table.set(ERR, message.result());
         return table;
     }
 
@@ -136,6 +160,7 @@ final class RedisLibrary {
         if (arguments.count() != 1) {
             throw failure("wrong number of arguments", state);
         }
+        state.step();
         return LuaString.of(sha1(arguments.string(0).bytes()));
     }
 
@@ -160,9 +185,10 @@ final class RedisLibrary {
             throw failure("Invalid log level.", state);
         }
         var text = new StringBuilder();
-        for (int i = 1; i < arguments.count(); i++) {
+        for (int i = 1; i < arguments.count() && text.length() < LOG_BYTES_MAX; i++) {
             if (arguments.get(i) instanceof LuaString || arguments.get(i) instanceof Double) {
-                text.append(i > 1 ? " " : "").append(arguments.string(i));
+                text.append(i > 1 ? " " : "")
+                        .append(arguments.string(i).abbreviated(LOG_BYTES_MAX));
             }
         }
         String line = text.toString().replaceAll("\\p{Cntrl}", " ");
@@ -270,8 +296,7 @@ final class RedisLibrary {
     static LuaTable table(LuaState state, dev.dunlin.node.command.Args args, int first, int end) {
         var table = new LuaTable(state, end - first, 0);
         for (int i = first; i < end; i++) {
-            state.allocate(args.bytes(i));
-            table.set(i - first + 1, LuaString.wrap(args.copy(i)));
+            table.set(i - first + 1, CommandReplies.copy(args.address(i), args.bytes(i), state));
         }
         return table;
     }

@@ -4,21 +4,20 @@ package dev.dunlin.node.command.scripting;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.lua.LuaError;
+import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.lua.LuaFunction;
-import dev.dunlin.node.lua.LuaState;
-import dev.dunlin.node.lua.Ops;
-import dev.dunlin.node.lua.compile.Compiler;
+import dev.dunlin.node.lua.compile.Chunk;
 import dev.dunlin.node.resp.RespError;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The scripts that a node knows, by their SHA-1.
 ///
-/// Those that came with EVAL are forgotten when many others have come since, because some clients send a new text with each call. Those of
+/// Those that came with EVAL are evicted when there are too many or their texts take too much memory, because some clients send a new text with each call. Those of
 /// SCRIPT LOAD stay until SCRIPT FLUSH. Only the last ones used stay compiled.
 ///
 /// Thread: owned by the node's loop.
@@ -29,15 +28,24 @@ final class ScriptCache {
     private static final int COMPILED_MAX = 1000;
 
     /// The texts of scripts are on the Java heap, which must not fill up.
-    private static final long TEXT_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+    private static final long TEXT_BYTES_MAX = HeapBudget.queueBytesMax();
+
+    private static final long COMPILED_BYTES_MAX = TEXT_BYTES_MAX / 2;
+
+    /// What a script takes besides its text: its SHA-1, and entries in maps.
+    private static final int SCRIPT_BYTES = 256;
+
+    /// The first line is split into words, which take many times its memory.
+    static final int FIRST_LINE_BYTES_MAX = 64 * 1024;
 
     private static final RespError NO_ROOM =
             RespError.of(
                     "ERR no memory for more scripts; use SCRIPT FLUSH, or start the node with a larger"
                             + " DUNLIN_HEAP");
 
-    /// How error messages call a script.
-    private static final String NAME = "user_script";
+    private static final RespError TOO_LONG =
+            RespError.of(
+                    "ERR the script is longer than an eighth of the Java heap; send values as arguments, or raise DUNLIN_HEAP");
 
     /// A script and what it declares.
     ///
@@ -49,14 +57,9 @@ final class ScriptCache {
     /// Scripts that came with EVAL, the one that was used last at the end.
     private final Map<String, Script> fromEval = new LinkedHashMap<>(16, 0.75f, true);
 
-    private final Map<String, LuaFunction> compiled =
-            new LinkedHashMap<>(16, 0.75f, true) {
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<String, LuaFunction> eldest) {
-                    return size() > COMPILED_MAX;
-                }
-            };
-
+    private final Map<String, Chunk> compiled = new LinkedHashMap<>(16, 0.75f, true);
+    private long compiledBytes;
+    private long evalBytes;
     private long textBytes;
     private long evicted;
 
@@ -69,40 +72,73 @@ final class ScriptCache {
     /// Adds a script if it is not known yet.
     ///
     /// @param keep whether it stays until SCRIPT FLUSH
-    /// @throws CommandException when it is not valid
-    Script add(byte[] text, boolean keep, LuaState state) {
+    /// @throws CommandException when it is not valid, or is to be kept and there is no room
+    Script add(byte[] text, boolean keep, Function<Script, Chunk> compiler) {
         String sha1 = RedisLibrary.sha1(text);
         Script known = find(sha1);
-        if (known != null) {
-            if (keep) {
-                fromEval.remove(sha1);
-            }
+        if (known != null && (!keep || !fromEval.containsKey(sha1))) {
             return known;
         }
-        if (textBytes + text.length > TEXT_BYTES_MAX) {
-            throw new CommandException(NO_ROOM);
+        if (keep) {
+            long keptBytes = textBytes + (long) SCRIPT_BYTES * scripts.size() - evalBytes;
+            CommandException.check(keptBytes + bytesOf(text) <= TEXT_BYTES_MAX, NO_ROOM);
+        }
+        if (known != null) {
+            fromEval.remove(sha1);
+            evalBytes -= bytesOf(text);
+            return known;
         }
         var script = new Script(sha1, text, flags(text));
-        compiled.put(sha1, compile(script, state));
+        keepCompiled(sha1, compiler.apply(script));
         scripts.put(sha1, script);
         textBytes += text.length;
         if (!keep) {
             fromEval.put(sha1, script);
-            if (fromEval.size() > EVAL_SCRIPTS_MAX) {
-                forgetOldest();
-            }
+            evalBytes += bytesOf(text);
+        }
+        // The last script of EVAL always stays, so that EVAL works even if SCRIPT LOAD has taken
+        // all the room.
+        while (fromEval.size() > (keep ? 0 : 1) && isOverLimit()) {
+            evictOldest();
         }
         return script;
     }
 
-    private void forgetOldest() {
+    /// @throws CommandException when no cache could hold a text of this length
+    static void requireLength(int bytes) {
+        CommandException.check(bytes <= TEXT_BYTES_MAX, TOO_LONG);
+    }
+
+    private static long bytesOf(byte[] text) {
+        return (long) SCRIPT_BYTES + text.length;
+    }
+
+    private boolean isOverLimit() {
+        return fromEval.size() > EVAL_SCRIPTS_MAX
+                || textBytes + (long) SCRIPT_BYTES * scripts.size() > TEXT_BYTES_MAX;
+    }
+
+    private void evictOldest() {
         Iterator<Script> oldest = fromEval.values().iterator();
         Script script = oldest.next();
         oldest.remove();
         scripts.remove(script.sha1);
-        compiled.remove(script.sha1);
+        Chunk chunk = compiled.remove(script.sha1);
+        compiledBytes -= chunk == null ? 0 : chunk.bytes();
         textBytes -= script.text.length;
+        evalBytes -= bytesOf(script.text);
         evicted++;
+    }
+
+    private void keepCompiled(String sha1, Chunk chunk) {
+        compiledBytes += chunk.bytes();
+        Iterator<Chunk> oldest = compiled.values().iterator();
+        while (oldest.hasNext()
+                && (compiled.size() >= COMPILED_MAX || compiledBytes > COMPILED_BYTES_MAX)) {
+            compiledBytes -= oldest.next().bytes();
+            oldest.remove();
+        }
+        compiled.put(sha1, chunk);
     }
 
     private static ScriptFlags flags(byte[] text) {
@@ -113,31 +149,20 @@ final class ScriptCache {
         while (end < text.length && text[end] != '\n') {
             end++;
         }
-        if (end == text.length) {
+        if (end == text.length || end > FIRST_LINE_BYTES_MAX) {
             throw new CommandException(RespError.of("ERR Invalid script shebang"));
         }
         return ScriptFlags.parse(new String(text, 0, end, ISO_8859_1));
     }
 
     /// {@return a function that runs the script}
-    LuaFunction code(Script script, LuaState state) {
-        LuaFunction code = compiled.get(script.sha1);
-        if (code == null) {
-            code = compile(script, state);
-            compiled.put(script.sha1, code);
+    LuaFunction code(Script script, Function<Script, Chunk> compiler) {
+        Chunk chunk = compiled.get(script.sha1);
+        if (chunk == null) {
+            chunk = compiler.apply(script);
+            keepCompiled(script.sha1, chunk);
         }
-        return code;
-    }
-
-    private static LuaFunction compile(Script script, LuaState state) {
-        try {
-            return Compiler.compile(script.text, NAME, state);
-        } catch (LuaError e) {
-            throw new CommandException(
-                    RespError.ofBytes(
-                            "ERR Error compiling script (new function): "
-                                    + Ops.rawText(e.value())));
-        }
+        return chunk.code();
     }
 
     void clear() {
@@ -145,6 +170,8 @@ final class ScriptCache {
         fromEval.clear();
         compiled.clear();
         textBytes = 0;
+        evalBytes = 0;
+        compiledBytes = 0;
     }
 
     int size() {

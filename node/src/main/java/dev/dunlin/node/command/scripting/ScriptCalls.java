@@ -7,6 +7,9 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.Flag;
+import dev.dunlin.node.config.BufferShares;
+import dev.dunlin.node.heap.HeapBudget;
+import dev.dunlin.node.lua.LuaError;
 import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.offheap.Memory;
@@ -38,6 +41,17 @@ final class ScriptCalls {
     private static final RespError NO_WRITES =
             RespError.of("ERR Write commands are not allowed from read-only scripts.");
 
+    private static final RespError WROTE_TOO_MUCH =
+            RespError.of(
+                    "ERR the script has written more than can be buffered for replicas and the append-only file; write less in one script, or raise DUNLIN_DIRECT");
+
+    /// The address and the length of an argument, in arrays that double.
+    private static final int ARGUMENT_BYTES = 24;
+
+    /// The limit of what a script keeps outside the heap: the arguments of a command, its reply, and the writes that wait in the log.
+    private final long bufferBytesMax = BufferShares.ofProcess().clientBytes();
+
+    private long firstLogOffset;
     private final CommandContext ctx;
     private final Client client;
     private final Args args;
@@ -62,6 +76,7 @@ final class ScriptCalls {
     /// Called before a script runs.
     void begin(ScriptRun newRun, LuaState newState) {
         run = newRun;
+        firstLogOffset = logOffset();
         state = newState;
         argumentsKept = false;
         // One byte, so that the writer keeps its buffer from one command to the next.
@@ -69,11 +84,19 @@ final class ScriptCalls {
         reply.raw(new byte[1]);
     }
 
+    private long logOffset() {
+        return ctx.services().replication().log().offset();
+    }
+
     /// Called after a script has run.
     void end() {
         run = null;
         state = null;
         reply.finish(ByteBuf::release);
+        if (addresses.length > ARGUMENTS) {
+            addresses = new long[ARGUMENTS];
+            lengths = new int[ARGUMENTS];
+        }
         if (memory.capacity() > MEMORY_BYTES) {
             replaceMemory(MEMORY_BYTES).release();
         }
@@ -128,6 +151,9 @@ final class ScriptCalls {
         if (script.mayOnlyRead() && (writes || command.has(Flag.MAY_REPLICATE))) {
             return NO_WRITES;
         }
+        if (writes && logOffset() - firstLogOffset > bufferBytesMax && !client.fromPrimary()) {
+            return WROTE_TOO_MUCH;
+        }
         RespError refusal = ctx.runner().refusalInScript(client, command, args, script.hasWritten);
         if (refusal == RespError.OOM && script.flags.has("allow-oom")) {
             refusal = null;
@@ -141,19 +167,37 @@ final class ScriptCalls {
         client.commandStarted(command, ctx.clockMs());
         reply.resp3(client.resp3());
         long mark = reply.mark();
-        runner.callInside(client, command, args, reply);
+        boolean dropped;
+        // A reply that is larger than the heap could not become a value anyway.
+        reply.beginDroppable(
+                Math.min(Math.min(bufferBytesMax, Integer.MAX_VALUE), 2 * HeapBudget.maxBytes()));
+        try {
+            runner.callInside(client, command, args, reply);
+        } finally {
+            dropped = reply.endDroppable(mark);
+        }
         if (runner.needsArguments() && !argumentsKept) {
             runner.keepArguments(replaceMemory(MEMORY_BYTES));
             argumentsKept = true;
             addresses = new long[ARGUMENTS];
             lengths = new int[ARGUMENTS];
         }
+        if (dropped) {
+            throw LuaError.noMemory();
+        }
         Object[] result = new Object[1];
-        reply.readFrom(
-                mark,
-                (address, bytes) ->
-                        result[0] = replies.read(address, bytes, Objects.requireNonNull(state)));
-        reply.rewind(mark);
+        try {
+            reply.readFrom(
+                    mark,
+                    (address, bytes) ->
+                            result[0] =
+                                    replies.read(address, bytes, Objects.requireNonNull(state)));
+        } catch (OutOfMemoryError _) {
+            // There was no buffer in which to join the parts of a long reply.
+            throw LuaError.noMemory();
+        } finally {
+            reply.rewind(mark);
+        }
         return result[0];
     }
 
@@ -164,6 +208,7 @@ final class ScriptCalls {
             return NO_ARGUMENTS;
         }
         if (words.length > addresses.length) {
+            Objects.requireNonNull(state).allocate((long) ARGUMENT_BYTES * words.length);
             addresses = new long[Integer.highestOneBit(words.length) * 2];
             lengths = new int[addresses.length];
         }
@@ -178,7 +223,7 @@ final class ScriptCalls {
             if (bytes > Integer.MAX_VALUE) {
                 return WRONG_ARGUMENTS;
             }
-            replaceMemory((int) bytes).release();
+            growMemory((int) bytes);
         }
         long at = memory.memoryAddress();
         for (int i = 0; i < words.length; i++) {
@@ -193,9 +238,21 @@ final class ScriptCalls {
         return null;
     }
 
+    private void growMemory(int bytes) {
+        if (bytes > bufferBytesMax) {
+            throw LuaError.noMemory();
+        }
+        try {
+            replaceMemory(bytes).release();
+        } catch (OutOfMemoryError _) {
+            throw LuaError.noMemory();
+        }
+    }
+
     /// {@return whether the script's user may run a command, for `redis.acl_check_cmd`; null when there is no such command}
     @Nullable Boolean isAllowed(Object[] words) {
-        Command command = bind(words) == null ? ctx.services().commands().find(args) : null;
+        Command command =
+                run != null && bind(words) == null ? ctx.services().commands().find(args) : null;
         return command == null ? null : ctx.access().allows(client, command, args);
     }
 }

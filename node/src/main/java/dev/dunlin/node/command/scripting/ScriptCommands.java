@@ -23,8 +23,12 @@ import dev.dunlin.node.command.HelpText;
 import dev.dunlin.node.command.KeySpec;
 import dev.dunlin.node.command.KeyspaceStats;
 import dev.dunlin.node.command.scripting.ScriptCache.Script;
+import dev.dunlin.node.lua.LuaError;
+import dev.dunlin.node.lua.LuaFunction;
 import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
+import dev.dunlin.node.lua.compile.Chunk;
+import dev.dunlin.node.lua.compile.Compiler;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.List;
@@ -38,6 +42,9 @@ public final class ScriptCommands {
     static final RespError TOO_MANY_KEYS =
             RespError.of("ERR Number of keys can't be greater than number of args");
     static final RespError NEGATIVE_KEYS = RespError.of("ERR Number of keys can't be negative");
+
+    /// How error messages call a script.
+    private static final String SOURCE_NAME = "user_script";
 
     private static final int SHA1_CHARS = 40;
     private static final RespError NO_SCRIPT =
@@ -69,7 +76,7 @@ public final class ScriptCommands {
             command("script|flush",  -2, this::flush,               "scripting", NOSCRIPT),
             command("script|help",    2, ScriptCommands::help,      "scripting", LOADING, STALE),
             command("script|kill",    2, this::kill,                "scripting", NOSCRIPT, ALLOW_BUSY),
-            command("script|load",    3, guarded(this::load),       "scripting", NOSCRIPT, STALE),
+            command("script|load",    3, guarded(this::load),       "scripting", NOSCRIPT, STALE).runningScripts(),
             command("script|show",    3, this::show,                "scripting", NOSCRIPT))));
     }
     // spotless:on
@@ -78,6 +85,8 @@ public final class ScriptCommands {
         LuaState known = state;
         if (known == null) {
             known = scripting.runner(ctx).createState();
+            known.globals.set(KEYS, false);
+            known.globals.set(ARGV, false);
             state = known;
         }
         return known;
@@ -88,22 +97,47 @@ public final class ScriptCommands {
             ctx.monitors().showScript(ctx.client(), args, ctx.nowMs());
             int firstArgument = 3 + keyCount(args);
             LuaState environment = state(ctx);
-            Script script = bySha1 ? require(args, 1) : cache.add(args.copy(1), false, environment);
-            count(ctx);
+            Script script = bySha1 ? require(args, 1) : add(ctx, args, 1, false);
+            LuaFunction code = cache.code(script, known -> compile(ctx, known));
             // The table of global variables is closed to scripts, but not to us.
-            environment.globals.set(KEYS, RedisLibrary.table(environment, args, 3, firstArgument));
-            environment.globals.set(
-                    ARGV, RedisLibrary.table(environment, args, firstArgument, args.count()));
-            var run =
-                    new ScriptRun(
-                            script.sha1(),
-                            false,
-                            cache.code(script, environment),
-                            script.flags(),
-                            readOnly,
-                            List.of());
-            scripting.runner(ctx).run(environment, run, new Object[0], reply);
+            try {
+                environment.globals.set(
+                        KEYS, RedisLibrary.table(environment, args, 3, firstArgument));
+                environment.globals.set(
+                        ARGV, RedisLibrary.table(environment, args, firstArgument, args.count()));
+                var run = new ScriptRun(script.sha1(), false, script.flags(), readOnly, List.of());
+                scripting.runner(ctx).run(environment, run, code, LuaFunction.NONE, reply);
+            } finally {
+                // Long arguments must not stay on the heap. Nil would let other keys take their
+                // place.
+                environment.globals.set(KEYS, false);
+                environment.globals.set(ARGV, false);
+            }
         });
+    }
+
+    private Script add(CommandContext ctx, Args args, int argument, boolean keep) {
+        ScriptCache.requireLength(args.bytes(argument));
+        Script script = cache.add(args.copy(argument), keep, added -> compile(ctx, added));
+        count(ctx);
+        return script;
+    }
+
+    private Chunk compile(CommandContext ctx, Script script) {
+        LuaState environment = state(ctx);
+        try {
+            return scripting
+                    .runner(ctx)
+                    .watch(
+                            environment,
+                            ScriptRun.withoutCommands(script.sha1(), false),
+                            () -> Compiler.compile(script.text(), SOURCE_NAME, environment));
+        } catch (LuaError e) {
+            throw new CommandException(
+                    RespError.ofBytes(
+                            "ERR Error compiling script (new function): "
+                                    + RedisLibrary.errorText(e.value())));
+        }
     }
 
     /// {@return how many keys the command names}
@@ -136,8 +170,7 @@ public final class ScriptCommands {
     }
 
     private void load(CommandContext ctx, Args args, ReplyWriter reply) {
-        reply.bulk(cache.add(args.copy(2), true, state(ctx)).sha1());
-        count(ctx);
+        reply.bulk(add(ctx, args, 2, true).sha1());
     }
 
     private void count(CommandContext ctx) {

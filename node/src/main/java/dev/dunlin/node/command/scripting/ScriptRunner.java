@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.scripting;
 
+import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.Shutdown;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.lua.LuaAbort;
 import dev.dunlin.node.lua.LuaError;
@@ -11,10 +13,10 @@ import dev.dunlin.node.lua.LuaFunction;
 import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.lua.LuaTable;
-import dev.dunlin.node.lua.Ops;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// Runs scripts and functions, one at a time, and watches over the one that is running.
 ///
 /// After `busy-reply-threshold`, the other clients are served in between: they are told that the node is busy, and one of them may kill the
-/// script.
+/// script. All code of users runs in [#watch], so a shutdown can always stop it.
 ///
 /// Thread: owned by the node's loop.
 final class ScriptRunner {
@@ -35,8 +37,14 @@ final class ScriptRunner {
                             + " dataset. You can either wait the script termination or kill the server"
                             + " in a hard way using the SHUTDOWN NOSAVE command.");
 
+    private static final RespError LOAD_TIMEOUT =
+            RespError.of("ERR Error registering functions: ERR FUNCTION LOAD timeout");
+
     /// How often other clients are served while a script takes too long.
     private static final long SERVICE_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /// How long the top level of a library may run for a client, as in Redis.
+    private static final int LOAD_MS = 500;
 
     private final CommandContext ctx;
     private final Client client = Client.ofScript();
@@ -44,6 +52,9 @@ final class ScriptRunner {
     private @Nullable ScriptRun running;
     private long thresholdNs;
     private long servedNs;
+
+    /// Run at each check while a library is loaded; it may end the load.
+    private @Nullable Runnable loadDeadline;
 
     ScriptRunner(CommandContext ctx) {
         this.ctx = ctx;
@@ -56,7 +67,7 @@ final class ScriptRunner {
 
     /// {@return an environment for scripts or functions, with all libraries}
     LuaState createState() {
-        var state = new LuaState(this::look);
+        var state = new LuaState(this::check);
         RedisLibrary.open(state, calls);
         return state;
     }
@@ -65,7 +76,12 @@ final class ScriptRunner {
     ///
     /// @param arguments what the function gets; a script finds them in its global variables
     /// @throws CommandException when it fails
-    void run(LuaState state, ScriptRun run, Object[] arguments, ReplyWriter reply) {
+    void run(
+            LuaState state,
+            ScriptRun run,
+            LuaFunction code,
+            Object[] arguments,
+            ReplyWriter reply) {
         Client caller = ctx.client();
         requireAllowed(run);
         client.runsScriptOf(caller);
@@ -77,33 +93,87 @@ final class ScriptRunner {
         client.fromPrimary(caller.fromPrimary());
         client.resp3(false);
         long nowMs = ctx.nowMs();
+        try {
+            watch(
+                    state,
+                    run,
+                    () -> {
+                        ctx.runner()
+                                .runTogether(() -> {
+                                    ctx.enter(client, nowMs);
+                                    calls.begin(run, state);
+                                    Object result = LuaFunction.first(code.callAll(arguments));
+                                    new LuaReplies(
+                                                    reply,
+                                                    client.resp3(),
+                                                    ctx.services().stats(),
+                                                    state)
+                                            .write(result);
+                                });
+                        return run;
+                    });
+        } catch (LuaError e) {
+            boolean counted =
+                    e.value() instanceof LuaTable table
+                            && Boolean.TRUE.equals(table.get(RedisLibrary.COUNTED));
+            throw new CommandException(reply(run, e), counted);
+        } finally {
+            calls.end();
+            ctx.enter(caller, nowMs);
+            // The commands that have run were logged, so the script itself is not.
+            ctx.effects().none();
+        }
+    }
+
+    /// Runs or compiles code of a user. Other clients and a shutdown can stop it.
+    ///
+    /// @throws CommandException when it was stopped
+    /// @throws LuaError when it fails
+    <T> T watch(LuaState state, ScriptRun run, Supplier<T> work) {
+        Invariant.check(running == null, "one script runs at a time");
         long thresholdMs = ctx.services().settings().get(Directives.BUSY_REPLY_THRESHOLD);
         thresholdNs =
                 thresholdMs <= 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(thresholdMs);
         running = run;
         try {
-            ctx.runner()
-                    .runTogether(() -> {
-                        ctx.enter(client, nowMs);
-                        calls.begin(run, state);
-                        Object result = call(run, arguments);
-                        new LuaReplies(reply, client.resp3(), ctx.services().stats()).write(result);
-                    });
+            // A script that has not begun is easier to stop than one that has written.
+            stopForShutdown(run);
+            return work.get();
+        } catch (LuaAbort e) {
+            throw new CommandException(
+                    RespError.ofBytes(
+                            "ERR "
+                                    + e.getMessage()
+                                    + " script: "
+                                    + run.name
+                                    + ", on @user_script."));
+        } catch (StackOverflowError _) {
+            throw new CommandException(RespError.of("ERR stack overflow script: " + run.name));
         } finally {
             running = null;
             state.endScript();
-            calls.end();
-            ctx.enter(caller, nowMs);
-            // The commands that have run were logged, so the script itself is not.
-            ctx.effects().none();
             if (ctx.isBusy()) {
-                ctx.busy(null);
+                ctx.busy(null, false);
                 ctx.services().othersServed();
                 LOG.warn(
                         "long script has ended name={} ms={}",
                         run.name,
                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - run.startedNs));
             }
+        }
+    }
+
+    /// Runs the top level of a library within [#watch], for at most [#LOAD_MS].
+    ///
+    /// @throws CommandException when it takes longer
+    void runWithLoadDeadline(LuaState state, LuaFunction code) {
+        // Counted in timed checks, so that a pause of the process does not use up the time.
+        long lastCheck = state.timedChecks() + LOAD_MS / LuaState.CHECK_MS;
+        loadDeadline = () -> CommandException.check(state.timedChecks() <= lastCheck, LOAD_TIMEOUT);
+        try {
+            code.call0();
+        } finally {
+            loadDeadline = null;
         }
     }
 
@@ -122,34 +192,13 @@ final class ScriptRunner {
         }
     }
 
-    private static @Nullable Object call(ScriptRun run, Object[] arguments) {
-        try {
-            return LuaFunction.first(run.code.callAll(arguments));
-        } catch (LuaError e) {
-            boolean counted =
-                    e.value() instanceof LuaTable table
-                            && Boolean.TRUE.equals(table.get(RedisLibrary.COUNTED));
-            throw new CommandException(reply(run, e), counted);
-        } catch (LuaAbort e) {
-            throw new CommandException(
-                    RespError.ofBytes(
-                            "ERR "
-                                    + e.getMessage()
-                                    + " script: "
-                                    + run.name
-                                    + ", on @user_script."));
-        } catch (StackOverflowError _) {
-            throw new CommandException(RespError.of("ERR stack overflow script: " + run.name));
-        }
-    }
-
     private static RespError reply(ScriptRun run, LuaError e) {
         String message =
                 e.value() instanceof LuaTable table
                         ? table.get(RedisLibrary.ERR) instanceof LuaString text
-                                ? text.toString()
+                                ? RedisLibrary.errorText(text)
                                 : "ERR unknown error"
-                        : "ERR " + Ops.rawText(e.value());
+                        : "ERR " + RedisLibrary.errorText(e.value());
         String place =
                 e.place().line() < 0
                         ? ""
@@ -159,24 +208,19 @@ final class ScriptRunner {
     }
 
     /// Called by the running script now and then.
-    private void look() {
+    private void check() {
         ScriptRun run = running;
         if (run == null) {
+            // Arguments are being copied, or a state is being set up.
             return;
         }
         ctx.services().stillWorking();
+        if (loadDeadline != null) {
+            loadDeadline.run();
+        }
         long nowNs = System.nanoTime();
-        if (nowNs - run.startedNs < thresholdNs) {
-            return;
-        }
-        if (!ctx.isBusy()) {
-            LOG.warn("script takes long name={}", run.name);
-            ctx.busy(run.isFunction ? RespError.BUSY_FUNCTION : RespError.BUSY_SCRIPT);
-            servedNs = nowNs - SERVICE_NS;
-        }
-        if (nowNs - servedNs >= SERVICE_NS) {
-            ctx.services().serveOthers();
-            servedNs = System.nanoTime();
+        if (nowNs - run.startedNs >= thresholdNs) {
+            serveOthers(run, nowNs);
         }
         if (run.killed) {
             LOG.warn("script killed name={}", run.name);
@@ -185,7 +229,29 @@ final class ScriptRunner {
                             ? "Script killed by user with FUNCTION KILL."
                             : "Script killed by user with SCRIPT KILL.");
         }
-        if (ctx.services().shutdown().isUnderWay()) {
+        stopForShutdown(run);
+    }
+
+    private void serveOthers(ScriptRun run, long nowNs) {
+        if (!ctx.isBusy()) {
+            LOG.warn("script takes long name={}", run.name);
+            servedNs = nowNs - SERVICE_NS;
+        }
+        ctx.busy(run.isFunction ? RespError.BUSY_FUNCTION : RespError.BUSY_SCRIPT, run.hasWritten);
+        if (nowNs - servedNs >= SERVICE_NS) {
+            ctx.services().serveOthers();
+            servedNs = System.nanoTime();
+        }
+    }
+
+    private void stopForShutdown(ScriptRun run) {
+        Shutdown shutdown = ctx.services().shutdown();
+        if (shutdown.stopsScript(run.hasWritten)) {
+            LOG.warn(
+                    "script stopped for shutdown name={} has_written={}", run.name, run.hasWritten);
+            if (run.hasWritten) {
+                shutdown.endWithoutSaving();
+            }
             throw new LuaAbort("the node shuts down");
         }
     }

@@ -66,8 +66,16 @@ public final class ShutdownCommands {
             reply.ok();
             return;
         }
+        RespError busy = ctx.busyError();
+        if (busy != null && ctx.isHalfWritten() && !words.contains("nosave")) {
+            throw new CommandException(busy);
+        }
         Client client = ctx.client();
         client.block(() -> shutdown.forget(client));
-        shutdown.begin(client, Shutdown.Manner.of(words), ctx.clockMs());
+        if (busy != null) {
+            shutdown.beginAfterScript(client, Shutdown.Manner.of(words));
+        } else {
+            shutdown.begin(client, Shutdown.Manner.of(words), ctx.clockMs());
+        }
     }
 }

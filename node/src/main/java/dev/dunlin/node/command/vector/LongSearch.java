@@ -82,7 +82,9 @@ final class LongSearch implements ClientWait {
                 set.keep();
                 tries++;
             }
-            done = search.advance(tries > TRIES ? Long.MAX_VALUE : SimilarityCommand.slice(set));
+            done =
+                    command.advance(
+                            search, tries > TRIES ? Long.MAX_VALUE : SimilarityCommand.slice(set));
         }
         if (done) {
             client.link().endWait(this::finish);
@@ -100,7 +102,7 @@ final class LongSearch implements ClientWait {
         }
         if (!set.isCurrent(search)) {
             search = command.begin(set);
-            search.advance(Long.MAX_VALUE);
+            command.advance(search, Long.MAX_VALUE);
         }
         command.write(set, search, reply);
     }

@@ -6,6 +6,7 @@ import static dev.dunlin.node.command.CommandException.check;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -50,6 +51,10 @@ final class SimilarityCommand {
     private float farthest = 2;
     private long effort = DEFAULT_EFFORT;
     private long steps;
+
+    /// How long the filter may keep other clients waiting.
+    private long limitMs;
+
     private @Nullable VectorFilter filter;
 
     private final float[] vector;
@@ -72,10 +77,11 @@ final class SimilarityCommand {
         VectorSetValue set = VectorSetCommands.open(ctx, args, ref);
         InputVector vector = vector(set, args);
         var command = new SimilarityCommand(vector.components(), set.inputDimension());
+        command.limitMs = ctx.services().settings().get(Directives.BUSY_REPLY_THRESHOLD);
         command.readOptions(args, vector.end());
         VectorSearch search = command.begin(set);
         boolean inOnePiece = command.noThread || !ctx.mayBlock();
-        if (search.advance(inOnePiece ? Long.MAX_VALUE : slice(set))) {
+        if (command.advance(search, inOnePiece ? Long.MAX_VALUE : slice(set))) {
             command.write(set, search, reply);
         } else {
             LongSearch.continueLater(ctx, args, set, command, search);
@@ -160,9 +166,25 @@ final class SimilarityCommand {
         }
     }
 
+    /// Continues the search until about `visitsMax` elements have been compared.
+    ///
+    /// @return whether it has ended, or its filter has given up
+    boolean advance(VectorSearch search, long visitsMax) {
+        VectorFilter chosen = filter;
+        if (chosen == null) {
+            return search.advance(visitsMax);
+        }
+        chosen.startDeadline(limitMs);
+        return search.advance(visitsMax) || chosen.failure() != null;
+    }
+
     /// Begins the search.
     VectorSearch begin(VectorSetValue set) {
         VectorFilter chosen = filter;
+        if (chosen != null) {
+            // The search tests its first element at once.
+            chosen.startDeadline(limitMs);
+        }
         IntPredicate accepts =
                 chosen == null
                         ? null
@@ -176,6 +198,11 @@ final class SimilarityCommand {
     }
 
     void write(VectorSetValue set, VectorSearch search, ReplyWriter reply) {
+        RespError failure = filter == null ? null : filter.failure();
+        if (failure != null) {
+            reply.error(failure);
+            return;
+        }
         int found = (int) Math.min(count, search.count());
         int near = 0;
         while (near < found && search.distance(near) / 2 <= farthest) {

@@ -4,29 +4,84 @@ package dev.dunlin.node.command.vector;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.command.vector.FilterTerm.Numeric;
 import dev.dunlin.node.command.vector.FilterTerm.Operator;
+import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.resp.RespError;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Decides which elements VSIM may return, by a condition on their attributes.
 ///
+/// The work is the length of the expression times that of the attributes, and a client chooses both. So a filter has a deadline, after which
+/// it accepts nothing and has a [#failure].
+///
 /// Thread: one.
 final class VectorFilter {
+    private static final RespError TOO_SLOW =
+            RespError.of(
+                    "ERR FILTER took longer than busy-reply-threshold; use a shorter expression or a lower FILTER-EF, or leave out NOTHREAD");
+    private static final RespError NO_ROOM =
+            RespError.of("ERR FILTER needs more of the Java heap than is free; raise DUNLIN_HEAP");
+
+    /// What a byte of an expression or attribute may take once it is parsed, as in `[1,1,1]`.
+    private static final int PARSED_BYTES = 24;
+
+    /// How many bytes or terms are handled between two readings of the clock.
+    private static final int WORK_PER_CHECK = 1 << 16;
+
+    private long startNs;
+    private long limitNs = Long.MAX_VALUE;
+    private long work;
+    private @Nullable RespError failure;
     private final List<FilterTerm> terms;
     private final ArrayDeque<FilterTerm> values = new ArrayDeque<>();
     private final JsonFields fields = new JsonFields();
     private byte[] json = new byte[256];
 
     VectorFilter(byte[] expression) throws FilterParser.SyntaxException {
+        HeapRoom.require((long) PARSED_BYTES * expression.length);
         String text = new String(expression, ISO_8859_1);
         int end = text.indexOf('\0');
         this.terms = FilterParser.parse(end < 0 ? text : text.substring(0, end));
     }
 
+    /// Starts the deadline for a part of the search during which no other client is served.
+    ///
+    /// @param limitMs 0 for none
+    void startDeadline(long limitMs) {
+        startNs = System.nanoTime();
+        limitNs = limitMs <= 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(limitMs);
+    }
+
+    /// {@return why the filter has given up, or null}
+    @Nullable RespError failure() {
+        return failure;
+    }
+
+    /// Counts work. {@return whether the filter may go on}
+    private boolean mayWork(long more) {
+        work += more;
+        if (work >= WORK_PER_CHECK && failure == null) {
+            work = 0;
+            if (System.nanoTime() - startNs > limitNs) {
+                failure = TOO_SLOW;
+            } else if (!HeapBudget.hasRoom(HeapBudget.UNCHECKED_BYTES + PARSED_BYTES * more)) {
+                failure = NO_ROOM;
+            }
+        }
+        return failure == null;
+    }
+
     /// {@return whether an attribute meets the condition; one without a field that the condition names does not}
     boolean accepts(long attribute, int bytes) {
+        if (!mayWork(bytes)) {
+            return false;
+        }
         if (json.length < bytes) {
             json = new byte[Math.max(bytes, json.length * 2)];
         }
@@ -34,6 +89,9 @@ final class VectorFilter {
         fields.open(json, bytes);
         values.clear();
         for (FilterTerm term : terms) {
+            if (!mayWork(term instanceof FilterTerm.Field ? bytes : 1)) {
+                return false;
+            }
             FilterTerm value =
                     switch (term) {
                         case FilterTerm.Field(String name) -> fields.find(name);
@@ -45,7 +103,7 @@ final class VectorFilter {
             }
             values.push(value);
         }
-        return values.pop().isTrue();
+        return values.pop().isTrue() && failure == null;
     }
 
     private FilterTerm apply(Operator operator) {
@@ -75,13 +133,24 @@ final class VectorFilter {
     }
 
     /// {@return whether a value is one of several, or a text is part of another one}
-    private static boolean isIn(FilterTerm wanted, FilterTerm where) {
+    private boolean isIn(FilterTerm wanted, FilterTerm where) {
         return switch (where) {
             case FilterTerm.Tuple(List<FilterTerm> terms) ->
-                    terms.stream().anyMatch(wanted::isSame);
+                    terms.stream().takeWhile(_ -> mayWork(1)).anyMatch(wanted::isSame);
             case FilterTerm.Text(String all) ->
-                    wanted instanceof FilterTerm.Text(String part) && all.contains(part);
+                    wanted instanceof FilterTerm.Text(String part) && contains(all, part);
             default -> false;
         };
+    }
+
+    private boolean contains(String all, String part) {
+        for (int at = 0;
+                at <= all.length() - part.length() && mayWork(1 + part.length() / Long.SIZE);
+                at++) {
+            if (all.startsWith(part, at)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

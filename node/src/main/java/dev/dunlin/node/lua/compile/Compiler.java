@@ -42,38 +42,56 @@ public final class Compiler {
     private static final MethodTypeDesc CONSTRUCTOR =
             MethodTypeDesc.of(Names.VOID, Names.STATE, Names.INT, Names.OBJECTS);
 
+    /// How many copies of a long literal the lexer holds at most.
+    private static final int TEXT_COPIES = 5;
+
+    /// What the JVM keeps on the heap for any class.
+    private static final int CLASS_BYTES = 1024;
+
     /// What the class finds when it is initialized, and what it leaves there.
     static final class Start {
         final LuaState state;
         final Object[] constants;
         @Nullable Closure script;
 
-        Start(LuaState state, Object[] constants) {
+        /// The class takes native memory, which has no limit of its own. Its file stays on the heap as long, so that the heap's limit covers both.
+        final byte[] classFile;
+
+        Start(LuaState state, Object[] constants, byte[] classFile) {
+            this.classFile = classFile;
             this.state = state;
             this.constants = constants;
         }
     }
 
+    private final LuaState state;
     private final String name;
     private final List<FunctionBody> functions;
     private final Constants constants = new Constants();
 
-    private Compiler(String name, List<FunctionBody> functions) {
+    private Compiler(LuaState state, String name, List<FunctionBody> functions) {
+        this.state = state;
         this.name = name;
         this.functions = functions;
     }
 
-    /// {@return a function that runs the script}
+    /// Compiles a script. That takes steps and memory of `state`, as running one does.
     ///
     /// @param name how error messages call it
-    /// @throws LuaError when the text is not valid
-    public static LuaFunction compile(byte[] source, String name, LuaState state) {
-        List<FunctionBody> functions = Parser.parse(source, name);
-        NumberTypes.find(functions);
-        return new Compiler(name, functions).compile(state);
+    /// @throws LuaError when the text is not valid, or the heap has no room
+    public static Chunk compile(byte[] source, String name, LuaState state) {
+        state.allocate((long) TEXT_COPIES * source.length);
+        try {
+            List<FunctionBody> functions = Parser.parse(source, name, state);
+            NumberTypes.find(functions, state);
+            return new Compiler(state, name, functions).compile();
+        } catch (StackOverflowError _) {
+            // The parser's limits suit the stack of a node's thread. A coroutine has a smaller one.
+            throw LuaError.inSyntax(name + ": chunk has too many syntax levels");
+        }
     }
 
-    private LuaFunction compile(LuaState state) {
+    private Chunk compile() {
         byte[] type;
         try {
             type =
@@ -84,13 +102,24 @@ public final class Compiler {
             throw LuaError.inSyntax(
                     name + ": a function of the script is too long: " + e.getMessage());
         }
-        var start = new Start(state, constants.all());
+        state.allocate(CLASS_BYTES + (long) type.length);
+        var start = new Start(state, constants.all(), type);
         try {
             MethodHandles.lookup().defineHiddenClassWithClassData(type, start, true);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException("a class of this package may always be defined", e);
+        } catch (ExceptionInInitializerError e) {
+            // The initializer creates the script's function, which is a counted allocation.
+            throw e.getCause() instanceof RuntimeException cause
+                    ? cause
+                    : new IllegalStateException(e);
+        } catch (ClassFormatError e) {
+            throw LuaError.inSyntax(
+                    name + ": the script exceeds a limit of the JVM: " + e.getMessage());
         }
-        return Objects.requireNonNull(start.script);
+        return new Chunk(
+                Objects.requireNonNull(start.script),
+                CLASS_BYTES + 2L * start.classFile.length + constants.bytes());
     }
 
     private void write(ClassBuilder type) {
@@ -102,7 +131,7 @@ public final class Compiler {
                     "f_" + function.number,
                     typeOf(function),
                     STATIC,
-                    code -> new StatementCode(code, function, constants).write());
+                    code -> new StatementCode(code, function, constants, state).write());
         }
         for (int i = 0; i <= DIRECT_MAX; i++) {
             int arguments = i;
@@ -187,8 +216,11 @@ public final class Compiler {
         }
         if (function.takesMore) {
             code.aload(1).loadConstant(wanted);
+            code.aload(0).getfield(Names.CLOSURE, "state", Names.STATE);
             code.invokestatic(
-                    Names.OPS, "rest", MethodTypeDesc.of(Names.OBJECTS, Names.OBJECTS, Names.INT));
+                    Names.OPS,
+                    "rest",
+                    MethodTypeDesc.of(Names.OBJECTS, Names.OBJECTS, Names.INT, Names.STATE));
         }
     }
 

@@ -13,6 +13,8 @@ import java.util.Map;
 
 /// The constants of one script, which its class keeps in static fields. So the JVM's compiler knows their values.
 final class Constants {
+    private static final int CONSTANT_BYTES = 48;
+
     private final Map<Object, Integer> numbers = new HashMap<>();
     private final List<Object> all = new ArrayList<>();
 
@@ -42,6 +44,20 @@ final class Constants {
 
     Object[] all() {
         return all.toArray();
+    }
+
+    /// {@return about how much heap the constants take}
+    long bytes() {
+        return bytesOf(all());
+    }
+
+    private static long bytesOf(Object constant) {
+        return switch (constant) {
+            case LuaString text -> (long) CONSTANT_BYTES + text.length();
+            case Object[] parts ->
+                    java.util.Arrays.stream(parts).mapToLong(Constants::bytesOf).sum();
+            default -> CONSTANT_BYTES;
+        };
     }
 
     void declare(ClassBuilder type) {

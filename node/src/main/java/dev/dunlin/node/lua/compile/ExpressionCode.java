@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.lua.compile;
 
+import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.Label;
@@ -28,12 +29,19 @@ final class ExpressionCode {
     private final CodeBuilder code;
     private final FunctionBody function;
     private final Constants constants;
+    private final LuaState state;
     private final Map<Variable, Integer> slots = new HashMap<>();
     private final int stateSlot;
     private int nextSlot;
 
     /// @param firstSlot the first one after the parameters; it is for the state
-    ExpressionCode(CodeBuilder code, FunctionBody function, Constants constants, int firstSlot) {
+    ExpressionCode(
+            CodeBuilder code,
+            FunctionBody function,
+            Constants constants,
+            LuaState state,
+            int firstSlot) {
+        this.state = state;
         this.code = code;
         this.function = function;
         this.constants = constants;
@@ -111,6 +119,7 @@ final class ExpressionCode {
 
     /// Pushes the value as an object; of several values only the first.
     void push(Expression expression) {
+        state.step();
         if (expression instanceof Expression.Numeral(double value)) {
             constants.push(code, function.constant(value));
             return;
@@ -562,10 +571,11 @@ final class ExpressionCode {
         }
         if (open) {
             pushAll(expressions.getLast());
+            pushState();
             code.invokestatic(
                     Names.OPS,
                     "join",
-                    MethodTypeDesc.of(Names.OBJECTS, Names.OBJECTS, Names.OBJECT));
+                    MethodTypeDesc.of(Names.OBJECTS, Names.OBJECTS, Names.OBJECT, Names.STATE));
         }
     }
 
@@ -668,9 +678,10 @@ final class ExpressionCode {
     }
 
     private void literals(List<Expression.Field> fields) {
-        var pairs = new Object[2 * fields.size()];
+        Object[] pairs = state.newValues(2 * fields.size());
         int index = 1;
         for (int i = 0; i < fields.size(); i++) {
+            state.step();
             Expression.Field field = fields.get(i);
             pairs[2 * i] =
                     field.key() instanceof Expression.Text(LuaString name)

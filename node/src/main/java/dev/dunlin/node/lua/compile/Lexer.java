@@ -3,14 +3,23 @@ package dev.dunlin.node.lua.compile;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.node.lua.LuaBuffer;
 import dev.dunlin.node.lua.LuaError;
 import dev.dunlin.node.lua.LuaNumbers;
+import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
 
 /// Splits the text of a script into tokens. Every byte is one char here.
 final class Lexer {
     private static final int END = -1;
 
+    /// About what the parser keeps for a token.
+    private static final int TOKEN_BYTES = 64;
+
+    /// How much of a token an error message quotes.
+    private static final int QUOTED_CHARS_MAX = 4096;
+
+    private final LuaState state;
     private final byte[] source;
     private final String name;
     private int at;
@@ -27,7 +36,8 @@ final class Lexer {
     /// The line in which the previous token ended.
     private int lastLine = 1;
 
-    Lexer(byte[] source, String name) {
+    Lexer(byte[] source, String name, LuaState state) {
+        this.state = state;
         this.source = source;
         this.name = name;
         if (source.length > 0 && source[0] == '#') {
@@ -58,6 +68,7 @@ final class Lexer {
 
     /// Reads the next token.
     void next() {
+        state.allocate(TOKEN_BYTES);
         lastLine = line;
         token = read();
     }
@@ -90,7 +101,11 @@ final class Lexer {
     }
 
     private LuaError error(String message, String near) {
-        return plainError(message + " near '" + near + "'");
+        String quoted =
+                near.length() > QUOTED_CHARS_MAX
+                        ? near.substring(0, QUOTED_CHARS_MAX) + "..."
+                        : near;
+        return plainError(message + " near '" + quoted + "'");
     }
 
     private String quoted(Token of) {
@@ -235,7 +250,7 @@ final class Lexer {
         if (keyword != null) {
             return keyword;
         }
-        string = LuaString.wrap(java.util.Arrays.copyOfRange(source, start, at));
+        string = LuaString.copy(state, source, start, at);
         return Token.NAME;
     }
 
@@ -288,7 +303,7 @@ final class Lexer {
     }
 
     private Token readLong(int level, Token result, String unfinished) {
-        var content = new java.io.ByteArrayOutputStream();
+        var content = new LuaBuffer(state);
         if (isLineEnd(current())) {
             endLine();
         }
@@ -304,7 +319,7 @@ final class Lexer {
             }
             at++;
             if (c == ']' && closes(level)) {
-                string = LuaString.wrap(content.toByteArray());
+                string = content.result();
                 text.append('[').append("=".repeat(level)).append('[');
                 text.append(string).append(']').append("=".repeat(level)).append(']');
                 return result;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.lua.compile;
 
+import dev.dunlin.node.lua.LuaState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class NumberTypes {
     private NumberTypes() {}
 
-    static void find(List<FunctionBody> functions) {
+    static void find(List<FunctionBody> functions, LuaState state) {
         var candidates = new ArrayList<Variable>();
         for (FunctionBody function : functions) {
             for (Variable variable : function.variables) {
@@ -24,6 +25,7 @@ final class NumberTypes {
         }
         while (candidates.removeIf(NumberTypes::mayBeOther)) {
             // Others may depend on the dropped ones.
+            state.steps(candidates.size());
         }
     }
 

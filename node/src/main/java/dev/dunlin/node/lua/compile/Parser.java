@@ -2,6 +2,7 @@
 package dev.dunlin.node.lua.compile;
 
 import dev.dunlin.node.lua.LuaError;
+import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.lua.Ops;
 import java.util.ArrayList;
@@ -12,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 final class Parser {
     private static final int NESTING_MAX = 200;
     private static final int VARIABLES_MAX = 200;
+    private static final int OUTER_VARIABLES_MAX = 255;
+
+    /// Chains of operators, suffixes and `elseif` are compiled by recursion. A function with more of them is too long for the JVM anyway.
+    private static final int LINKS_MAX = 32_768;
+
     private static final int UNARY_PRIORITY = 8;
     private static final LuaString SELF = LuaString.of("self");
     private static final LuaString OLD_ARGUMENTS = LuaString.of("arg");
@@ -25,6 +31,7 @@ final class Parser {
     private FunctionBody function;
     private int nesting;
     private int loops;
+    private int links;
 
     private Parser(Lexer lexer) {
         this.lexer = lexer;
@@ -37,11 +44,11 @@ final class Parser {
     ///
     /// @param name how error messages call the script
     /// @throws LuaError when it is not valid
-    static List<FunctionBody> parse(byte[] source, String name) {
+    static List<FunctionBody> parse(byte[] source, String name, LuaState state) {
         if (source.length > 0 && source[0] == 27) {
             throw LuaError.inSyntax(name + ": bytecode is not accepted");
         }
-        var parser = new Parser(new Lexer(source, name));
+        var parser = new Parser(new Lexer(source, name, state));
         parser.lexer.next();
         parser.function.statements = parser.block();
         parser.require(Token.EOF);
@@ -104,6 +111,12 @@ final class Parser {
         }
     }
 
+    private void countLink() {
+        if (++links > LINKS_MAX) {
+            throw tooMany(LINKS_MAX, "operations");
+        }
+    }
+
     // Variables
 
     private Variable declare(LuaString name) {
@@ -138,6 +151,9 @@ final class Parser {
                 for (FunctionBody f = function; f != found.owner; f = outerOf(f)) {
                     found.captured = true;
                     if (!f.outer.contains(found)) {
+                        if (f.outer.size() == OUTER_VARIABLES_MAX) {
+                            throw tooMany(OUTER_VARIABLES_MAX, "upvalues");
+                        }
                         f.outer.add(found);
                     }
                 }
@@ -242,6 +258,7 @@ final class Parser {
     }
 
     private Statement ifStatement(int line) {
+        countLink();
         lexer.next();
         Expression condition = expression();
         take(Token.THEN);
@@ -307,6 +324,7 @@ final class Parser {
         Expression target = variable(takeName());
         boolean method = false;
         while (!method && (is(Token.DOT) || is(Token.COLON))) {
+            countLink();
             method = is(Token.COLON);
             lexer.next();
             target =
@@ -384,6 +402,7 @@ final class Parser {
         var body = new FunctionBody(functions.size(), function, line);
         functions.add(body);
         int outerLoops = loops;
+        int outerLinks = links;
         int before = visible.size();
         function = body;
         loops = 0;
@@ -418,6 +437,7 @@ final class Parser {
         hideFrom(before);
         function = outerOf(body);
         loops = outerLoops;
+        links = outerLinks;
         takeClosing(Token.END, Token.FUNCTION, line);
         return body;
     }
@@ -469,6 +489,9 @@ final class Parser {
             lexer.next();
             Expression right = expression(priority.right);
             left = binary(operator, left, right, lexer.lastLine());
+            if (!(left instanceof Expression.Numeral)) {
+                countLink();
+            }
             priority = priority(lexer.token());
         }
         nesting--;
@@ -611,6 +634,7 @@ final class Parser {
                     return left;
                 }
             }
+            countLink();
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.lua.compile;
 
+import dev.dunlin.node.lua.LuaState;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.Label;
 import java.lang.constant.MethodTypeDesc;
@@ -25,13 +26,17 @@ final class StatementCode {
     /// Where `break` jumps to, the innermost loop first.
     private final Deque<Label> loopEnds = new ArrayDeque<>();
 
-    StatementCode(CodeBuilder code, FunctionBody function, Constants constants) {
+    StatementCode(CodeBuilder code, FunctionBody function, Constants constants, LuaState state) {
         this.code = code;
         this.function = function;
         int parameters = function.parameters.size();
         this.expressions =
                 new ExpressionCode(
-                        code, function, constants, 1 + parameters + (function.takesMore ? 1 : 0));
+                        code,
+                        function,
+                        constants,
+                        state,
+                        1 + parameters + (function.takesMore ? 1 : 0));
         this.weight = 20 + function.variables.size();
     }
 

@@ -5,6 +5,7 @@ import static dev.dunlin.node.lua.library.Libraries.add;
 
 import dev.dunlin.node.lua.Arguments;
 import dev.dunlin.node.lua.Builtin;
+import dev.dunlin.node.lua.LuaBuffer;
 import dev.dunlin.node.lua.LuaError;
 import dev.dunlin.node.lua.LuaFunction;
 import dev.dunlin.node.lua.LuaNumbers;
@@ -13,7 +14,6 @@ import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.lua.LuaTable;
 import dev.dunlin.node.lua.Ops;
 import dev.dunlin.node.lua.compile.Compiler;
-import java.io.ByteArrayOutputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,10 @@ final class BaseLibrary {
     private static final LuaString TO_STRING = LuaString.of("__tostring");
     private static final LuaString METATABLE = LuaString.of("__metatable");
     private static final LuaString COUNT = LuaString.of("#");
-    private static final int RESULTS_MAX = 1_000_000;
+    private static final LuaString ASSERTION_FAILED = LuaString.of("assertion failed!");
+
+    /// How many values `unpack` and `string.byte` return at most.
+    static final int RESULTS_MAX = 1_000_000;
 
     /// How much of a script's text its name may show, when it has no other.
     private static final int NAME_MAX = 43;
@@ -36,9 +39,9 @@ final class BaseLibrary {
         LuaTable globals = state.globals;
         globals.set(LuaString.of("_G"), globals);
         globals.set(LuaString.of("_VERSION"), LuaString.of("Lua 5.1"));
-        add(globals, "assert", BaseLibrary::assertTrue);
+        add(globals, "assert", arguments -> assertTrue(state, arguments));
         add(globals, "collectgarbage", arguments -> collectGarbage(state, arguments));
-        add(globals, "error", BaseLibrary::error);
+        add(globals, "error", arguments -> error(state, arguments));
         add(globals, "gcinfo", _ -> (double) (state.takenBytes() >> 10));
         add(globals, "getmetatable", arguments -> getMetatable(state, arguments));
         add(globals, "load", arguments -> load(state, arguments));
@@ -46,13 +49,13 @@ final class BaseLibrary {
         add(globals, "pcall", arguments -> protectedCall(state, arguments));
         add(globals, "rawequal", args -> Ops.rawEqual(args.any(0), args.any(1)));
         add(globals, "rawget", arguments -> arguments.table(0).get(arguments.any(1)));
-        add(globals, "rawset", BaseLibrary::rawSet);
-        add(globals, "select", BaseLibrary::select);
+        add(globals, "rawset", arguments -> rawSet(state, arguments));
+        add(globals, "select", arguments -> select(state, arguments));
         add(globals, "setmetatable", BaseLibrary::setMetatable);
         add(globals, "tonumber", BaseLibrary::toNumber);
         add(globals, "tostring", arguments -> text(state, arguments.any(0)));
         add(globals, "type", args -> LuaString.of(Ops.typeName(args.any(0))));
-        add(globals, "unpack", BaseLibrary::unpack);
+        add(globals, "unpack", arguments -> unpack(state, arguments));
         add(globals, "xpcall", arguments -> callWithHandler(state, arguments));
         Builtin next = add(globals, "next", BaseLibrary::next);
         var nextElement = new Builtin("ipairs", BaseLibrary::nextElement);
@@ -61,16 +64,16 @@ final class BaseLibrary {
         state.iterators(next, nextElement);
     }
 
-    private static @Nullable Object assertTrue(Arguments arguments) {
+    private static @Nullable Object assertTrue(LuaState state, Arguments arguments) {
         if (!Ops.isTrue(arguments.any(0))) {
-            throw LuaError.inBuiltin(
-                    arguments.isNil(1) ? "assertion failed!" : arguments.string(1).toString());
+            throw LuaError.raised(
+                    arguments.isNil(1) ? ASSERTION_FAILED : arguments.string(1), 1, state);
         }
         return arguments.all();
     }
 
-    private static Object error(Arguments arguments) {
-        throw LuaError.raised(arguments.get(0), arguments.integer(1, 1));
+    private static Object error(LuaState state, Arguments arguments) {
+        throw LuaError.raised(arguments.get(0), arguments.integer(1, 1), state);
     }
 
     private static Object collectGarbage(LuaState state, Arguments arguments) {
@@ -110,7 +113,8 @@ final class BaseLibrary {
         return table;
     }
 
-    private static Object rawSet(Arguments arguments) {
+    private static Object rawSet(LuaState state, Arguments arguments) {
+        state.step();
         LuaTable table = arguments.table(0);
         Ops.requireWritable(table);
         table.set(arguments.any(1), arguments.any(2));
@@ -131,7 +135,7 @@ final class BaseLibrary {
         return value == null ? LuaFunction.NONE : new Object[] {(double) index, value};
     }
 
-    private static Object select(Arguments arguments) {
+    private static Object select(LuaState state, Arguments arguments) {
         int count = arguments.count();
         if (COUNT.equals(arguments.get(0))) {
             return count - 1.0;
@@ -143,10 +147,10 @@ final class BaseLibrary {
         if (first < 1) {
             throw arguments.bad(0, "index out of range");
         }
-        return arguments.from(first);
+        return arguments.from(first, state);
     }
 
-    private static Object unpack(Arguments arguments) {
+    private static Object unpack(LuaState state, Arguments arguments) {
         LuaTable table = arguments.table(0);
         int first = arguments.integer(1, 1);
         int last = arguments.isNil(2) ? table.length() : arguments.integer(2);
@@ -157,8 +161,9 @@ final class BaseLibrary {
         if (count > RESULTS_MAX) {
             throw LuaError.inBuiltin("too many results to unpack");
         }
-        Object[] all = new Object[(int) count];
+        Object[] all = state.newValues((int) count);
         for (int i = 0; i < all.length; i++) {
+            state.step();
             all[i] = table.get(first + i);
         }
         return all;
@@ -169,7 +174,12 @@ final class BaseLibrary {
         if (base == 10) {
             return LuaNumbers.convert(arguments.any(0));
         }
-        String text = arguments.string(0).toString().strip().toLowerCase(java.util.Locale.ROOT);
+        LuaString numeral = arguments.string(0);
+        if (numeral.length() > LuaNumbers.NUMERAL_BYTES_MAX) {
+            throw arguments.bad(0, "longer than " + LuaNumbers.NUMERAL_BYTES_MAX + " characters");
+        }
+        String text =
+                numeral.abbreviated(numeral.length()).strip().toLowerCase(java.util.Locale.ROOT);
         if (base < 2 || base > 36) {
             throw arguments.bad(1, "base out of range");
         }
@@ -206,8 +216,8 @@ final class BaseLibrary {
     private static Object protectedCall(LuaState state, Arguments arguments) {
         Object function = arguments.any(0);
         try {
-            Object results = state.protect(() -> call(state, function, arguments.from(1)));
-            return Ops.join(new Object[] {true}, results);
+            Object results = state.protect(() -> call(state, function, arguments.from(1, state)));
+            return Ops.join(new Object[] {true}, results, state);
         } catch (LuaError e) {
             return new Object[] {false, e.value()};
         }
@@ -218,9 +228,10 @@ final class BaseLibrary {
         Object handler = arguments.any(1);
         try {
             Object results = state.protect(() -> call(state, function, LuaFunction.NONE));
-            return Ops.join(new Object[] {true}, results);
+            return Ops.join(new Object[] {true}, results, state);
         } catch (LuaError e) {
-            return Ops.join(new Object[] {false}, call(state, handler, new Object[] {e.value()}));
+            return Ops.join(
+                    new Object[] {false}, call(state, handler, new Object[] {e.value()}), state);
         }
     }
 
@@ -241,23 +252,22 @@ final class BaseLibrary {
     private static Object load(LuaState state, Arguments arguments) {
         LuaFunction reader = arguments.function(0);
         String name = arguments.isNil(1) ? "=(load)" : arguments.string(1).toString();
-        var source = new ByteArrayOutputStream();
+        var source = new LuaBuffer(state);
         while (true) {
             Object part = LuaFunction.first(state.nested(reader, LuaFunction.NONE));
             if (part == null || (part instanceof LuaString text && text.length() == 0)) {
-                return compile(state, LuaString.wrap(source.toByteArray()), LuaString.of(name));
+                return compile(state, source.result(), LuaString.of(name));
             }
             if (!(part instanceof LuaString text)) {
                 throw LuaError.inBuiltin("reader function must return a string");
             }
-            state.allocate(text.length());
-            source.writeBytes(text.bytes());
+            source.write(text);
         }
     }
 
     private static Object compile(LuaState state, LuaString source, LuaString name) {
         try {
-            return Compiler.compile(source.bytes(), shown(name.toString()), state);
+            return Compiler.compile(source.bytes(), shown(name.toString()), state).code();
         } catch (LuaError e) {
             return new Object[] {null, e.value()};
         }

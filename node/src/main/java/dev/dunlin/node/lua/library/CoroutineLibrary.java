@@ -23,7 +23,7 @@ final class CoroutineLibrary {
         add(coroutine, "running", _ -> state.coroutine());
         add(coroutine, "status", args -> LuaString.of(coroutine(args).status()));
         add(coroutine, "yield", arguments -> suspend(state, arguments));
-        add(coroutine, "resume", CoroutineLibrary::resume);
+        add(coroutine, "resume", arguments -> resume(state, arguments));
         add(
                 coroutine,
                 "wrap",
@@ -40,10 +40,10 @@ final class CoroutineLibrary {
         throw arguments.bad(0, "coroutine expected");
     }
 
-    private static Object resume(Arguments arguments) {
+    private static Object resume(LuaState state, Arguments arguments) {
         LuaCoroutine coroutine = coroutine(arguments);
         try {
-            return Ops.join(new Object[] {true}, coroutine.resume(arguments.from(1)));
+            return Ops.join(new Object[] {true}, coroutine.resume(arguments.from(1, state)), state);
         } catch (LuaError e) {
             return new Object[] {false, e.value()};
         }

@@ -2,11 +2,11 @@
 package dev.dunlin.node.lua.library;
 
 import dev.dunlin.node.lua.Arguments;
+import dev.dunlin.node.lua.LuaBuffer;
 import dev.dunlin.node.lua.LuaError;
 import dev.dunlin.node.lua.LuaNumbers;
 import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
-import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -15,6 +15,11 @@ import java.math.RoundingMode;
 final class FormatText {
     private static final String FLAGS = "-+ #0";
     private static final int DEFAULT_PRECISION = 6;
+    private static final LuaString QUOTED_RETURN = LuaString.of("\\r");
+    private static final LuaString QUOTED_ZERO = LuaString.of("\\000");
+
+    /// More than any width or precision.
+    private static final int LONG_BYTES = 100;
 
     private final LuaState state;
 
@@ -51,7 +56,7 @@ final class FormatText {
 
     Object format(Arguments arguments) {
         byte[] format = arguments.string(0).bytes();
-        var result = new ByteArrayOutputStream(format.length + 32);
+        var result = new LuaBuffer(state, format.length + 32L);
         int argument = 0;
         int at = 0;
         while (at < format.length) {
@@ -74,11 +79,10 @@ final class FormatText {
                                     letter - at,
                                     java.nio.charset.StandardCharsets.ISO_8859_1));
             at = letter + 1;
-            int before = result.size();
+            state.step();
             write(result, letter < format.length ? format[letter] : 0, spec, arguments, ++argument);
-            state.allocate(result.size() - before);
         }
-        return LuaString.wrap(result.toByteArray());
+        return result.result();
     }
 
     private static int endOfSpec(byte[] format, int start) {
@@ -127,10 +131,20 @@ final class FormatText {
         return digits.isEmpty() ? 0 : Integer.parseInt(digits);
     }
 
-    private void write(
-            ByteArrayOutputStream result, int letter, Spec spec, Arguments arguments, int number) {
+    private void write(LuaBuffer result, int letter, Spec spec, Arguments arguments, int number) {
         if (number >= arguments.count()) {
             throw arguments.bad(number, "no value");
+        }
+        if (letter == 'q') {
+            quote(result, arguments.string(number));
+            return;
+        }
+        if (letter == 's'
+                && spec.precision < 0
+                && arguments.string(number).length() >= LONG_BYTES) {
+            // Only such a long string keeps its zero bytes.
+            result.write(arguments.string(number));
+            return;
         }
         String text =
                 switch (letter) {
@@ -139,7 +153,7 @@ final class FormatText {
                     case 'o', 'u', 'x', 'X' ->
                             unsigned(LuaNumbers.toUnsigned(arguments.number(number)), letter, spec);
                     case 'e', 'E', 'f', 'g', 'G' -> real(arguments.number(number), letter, spec);
-                    case 'q' -> quoted(arguments.string(number));
+
                     case 's' -> string(arguments.string(number), spec);
                     default ->
                             throw LuaError.inBuiltin(
@@ -147,7 +161,7 @@ final class FormatText {
                                             + (letter == 0 ? "" : (char) letter)
                                             + "' to 'format'");
                 };
-        result.writeBytes(LuaString.of(text).bytes());
+        result.write(LuaString.of(text));
     }
 
     private static String character(double value, Spec spec) {
@@ -189,11 +203,7 @@ final class FormatText {
     }
 
     private static String string(LuaString value, Spec spec) {
-        String text = value.toString();
-        if (spec.precision < 0 && text.length() >= 100) {
-            // Only such a long string keeps its zero bytes.
-            return text;
-        }
+        String text = value.abbreviated(LONG_BYTES);
         int zero = text.indexOf(0);
         String shown = zero < 0 ? text : text.substring(0, zero);
         if (spec.precision >= 0 && spec.precision < shown.length()) {
@@ -202,17 +212,20 @@ final class FormatText {
         return spec.pad("", shown, false);
     }
 
-    private static String quoted(LuaString value) {
-        var text = new StringBuilder("\"");
-        for (char c : value.toString().toCharArray()) {
+    private static void quote(LuaBuffer result, LuaString value) {
+        result.write('"');
+        for (byte c : value.bytes()) {
             switch (c) {
-                case '"', '\\', '\n' -> text.append('\\').append(c);
-                case '\r' -> text.append("\\r");
-                case 0 -> text.append("\\000");
-                default -> text.append(c);
+                case '"', '\\', '\n' -> {
+                    result.write('\\');
+                    result.write(c);
+                }
+                case '\r' -> result.write(QUOTED_RETURN);
+                case 0 -> result.write(QUOTED_ZERO);
+                default -> result.write(c);
             }
         }
-        return text.append('"').toString();
+        result.write('"');
     }
 
     // Numbers with a fraction

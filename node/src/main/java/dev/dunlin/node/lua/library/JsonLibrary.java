@@ -17,6 +17,9 @@ import java.util.function.IntSupplier;
 final class JsonLibrary {
     private static final int DIGITS_MAX = 16;
 
+    /// Limits nesting whatever the options say, so that the stack has room.
+    static final int DEPTH_MAX = 10_000;
+
     private JsonLibrary() {}
 
     /// The options of one instance.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.lua.library;
 
+import dev.dunlin.node.lua.LuaBuffer;
 import dev.dunlin.node.lua.LuaError;
 import dev.dunlin.node.lua.LuaNumbers;
 import dev.dunlin.node.lua.LuaState;
@@ -8,7 +9,6 @@ import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.lua.LuaTable;
 import dev.dunlin.node.lua.Userdata;
 import dev.dunlin.node.lua.library.JsonLibrary.Options;
-import java.io.ByteArrayOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a value from JSON. Like cjson, it also takes some texts that JSON does not allow, such as `0x10` and `Infinity`.
@@ -77,6 +77,7 @@ final class JsonReader {
     }
 
     private @Nullable Object value() {
+        state.step();
         return switch (token) {
             case STRING, NUMBER, BOOLEAN -> value;
             case NULL -> Userdata.NULL;
@@ -87,7 +88,7 @@ final class JsonReader {
     }
 
     private void enter() {
-        if (++depth > options.decodeDepthMax) {
+        if (++depth > Math.min(options.decodeDepthMax, JsonLibrary.DEPTH_MAX)) {
             throw LuaError.inBuiltin(
                     "Found too many nested data structures (" + depth + ") at character " + at);
         }
@@ -232,12 +233,12 @@ final class JsonReader {
         }
         // The longest start that is a number, as C's strtod takes it.
         int end = at;
-        while (end < text.length
-                && "+-.0123456789abcdefxintypABCDEFXINTYP".indexOf(text[end]) >= 0) {
+        while (end < text.length && LuaNumbers.isInNumeral(text[end])) {
             end++;
         }
         for (; end > at; end--) {
-            Double number = LuaNumbers.parse(java.util.Arrays.copyOfRange(text, at, end));
+            state.step();
+            Double number = LuaNumbers.parse(text, at, end);
             if (number != null) {
                 at = end;
                 value = number;
@@ -253,16 +254,15 @@ final class JsonReader {
             at++;
         }
         if (current() == '"') {
-            state.allocate(at - start);
-            value = LuaString.wrap(java.util.Arrays.copyOfRange(text, start, at++));
+            value = LuaString.copy(state, text, start, at++);
             return Token.STRING;
         }
         return escapedString(start);
     }
 
     private Token escapedString(int start) {
-        var content = new ByteArrayOutputStream();
-        content.write(text, start, at - start);
+        var content = new LuaBuffer(state);
+        content.write(text, start, at);
         while (current() != '"') {
             if (current() == 0) {
                 return fail("unexpected end of string", at);
@@ -286,13 +286,12 @@ final class JsonReader {
             at += 2;
         }
         at++;
-        state.allocate(content.size());
-        value = LuaString.wrap(content.toByteArray());
+        value = content.result();
         return Token.STRING;
     }
 
     /// Takes the escape of a character, a `u` and four digits, or two of them that together stand for one character.
-    private boolean unicode(ByteArrayOutputStream content) {
+    private boolean unicode(LuaBuffer content) {
         int first = hexadecimal(at + 2);
         if (first < 0 || Character.isLowSurrogate((char) first)) {
             return false;
@@ -311,8 +310,9 @@ final class JsonReader {
             character = Character.toCodePoint((char) first, (char) second);
             at += 6;
         }
-        content.writeBytes(
-                Character.toString(character).getBytes(java.nio.charset.StandardCharsets.UTF_8));
+        byte[] encoded =
+                Character.toString(character).getBytes(java.nio.charset.StandardCharsets.UTF_8);
+        content.write(encoded, 0, encoded.length);
         return true;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.lua.library;
 
+import dev.dunlin.node.lua.LuaBuffer;
 import dev.dunlin.node.lua.LuaError;
 import dev.dunlin.node.lua.LuaNumbers;
 import dev.dunlin.node.lua.LuaState;
@@ -13,35 +14,31 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes a value as JSON. A table whose keys are all positive whole numbers becomes an array, every other one an object; the empty table is
 /// an object.
-final class JsonWriter extends ValueWriter {
+final class JsonWriter {
     private static final int USUAL_DIGITS = 14;
     private static final String HEXADECIMAL = "0123456789abcdef";
 
+    private final LuaState state;
+    private final LuaBuffer out;
     private final Options options;
 
     JsonWriter(LuaState state, Options options) {
-        super(state);
+        this.state = state;
+        this.out = new LuaBuffer(state);
         this.options = options;
     }
 
     LuaString write(@Nullable Object value) {
         append(value, 0);
-        return result();
+        return out.result();
     }
 
     private void put(char c) {
-        ensure(1);
-        bytes[size++] = (byte) c;
-    }
-
-    private void put(byte[] text) {
-        ensure(text.length);
-        System.arraycopy(text, 0, bytes, size, text.length);
-        size += text.length;
+        out.write(c);
     }
 
     private void put(String text) {
-        put(LuaString.of(text).bytes());
+        out.write(LuaString.of(text));
     }
 
     private static LuaError refusal(@Nullable Object value, String reason) {
@@ -49,6 +46,7 @@ final class JsonWriter extends ValueWriter {
     }
 
     private void append(@Nullable Object value, int depth) {
+        state.step();
         switch (value) {
             case LuaString text -> string(text.bytes());
             case Double number -> number(number);
@@ -68,24 +66,24 @@ final class JsonWriter extends ValueWriter {
                 case NULL -> put("null");
             }
         } else if (options.digits == USUAL_DIGITS) {
-            put(LuaNumbers.text(value).bytes());
+            out.write(LuaNumbers.text(value));
         } else {
             put(FormatText.general(value, options.digits));
         }
     }
 
     private void string(byte[] text) {
-        ensure(text.length + 2);
-        bytes[size++] = '"';
+        put('"');
+        int plain = 0;
         for (int i = 0; i < text.length; i++) {
             byte c = text[i];
-            if ((c >= ' ' || c < 0) && c != '"' && c != '\\' && c != '/' && c != 127) {
-                ensure(text.length - i + 1);
-                bytes[size++] = c;
-            } else {
+            if ((c >= 0 && c < ' ') || c == '"' || c == '\\' || c == '/' || c == 127) {
+                out.write(text, plain, i);
                 escape(c);
+                plain = i + 1;
             }
         }
+        out.write(text, plain, text.length);
         put('"');
     }
 
@@ -107,7 +105,7 @@ final class JsonWriter extends ValueWriter {
     }
 
     private void table(LuaTable table, int depth) {
-        if (depth > options.encodeDepthMax) {
+        if (depth > Math.min(options.encodeDepthMax, JsonLibrary.DEPTH_MAX)) {
             throw LuaError.inBuiltin("Cannot serialise, excessive nesting (" + depth + ")");
         }
         int length = arrayLength(table);

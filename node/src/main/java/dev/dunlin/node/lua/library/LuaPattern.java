@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.lua.library;
 
+import dev.dunlin.node.lua.LuaBuffer;
 import dev.dunlin.node.lua.LuaError;
 import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
@@ -12,6 +13,9 @@ final class LuaPattern {
     static final int NO_MATCH = -1;
 
     private static final int CAPTURES_MAX = 32;
+
+    /// How many choices may be open at once, so that the stack has room.
+    private static final int DEPTH_MAX = 20_000;
 
     /// In place of a length: the capture is not closed yet, or it is `()`, which captures a position.
     private static final int OPEN = -1;
@@ -25,6 +29,7 @@ final class LuaPattern {
     private final int[] starts = new int[CAPTURES_MAX];
     private final int[] lengths = new int[CAPTURES_MAX];
     private int captures;
+    private int depth;
 
     LuaPattern(LuaState state, LuaString text, LuaString pattern) {
         this.state = state;
@@ -42,7 +47,9 @@ final class LuaPattern {
     ///
     /// @return where the match ends, or [#NO_MATCH]
     int match(int at, int from) {
+        state.step();
         captures = 0;
+        depth = 0;
         return go(at, from);
     }
 
@@ -51,6 +58,15 @@ final class LuaPattern {
     }
 
     private int go(int start, int from) {
+        if (++depth > DEPTH_MAX) {
+            throw LuaError.inBuiltin("pattern too complex");
+        }
+        int end = matchItems(start, from);
+        depth--;
+        return end;
+    }
+
+    private int matchItems(int start, int from) {
         int s = start;
         int p = from;
         while (p < patternEnd) {
@@ -113,8 +129,8 @@ final class LuaPattern {
         int count = 0;
         while (s + count < text.length && matches(text[s + count] & 0xFF, p, end)) {
             count++;
+            state.step();
         }
-        state.steps(count >> 3);
         for (; count >= 0; count--) {
             int result = go(s + count, end + 1);
             if (result != NO_MATCH) {
@@ -322,13 +338,12 @@ final class LuaPattern {
                 : part(starts[number], starts[number] + length);
     }
 
-    byte[] whole(int start, int end) {
-        return java.util.Arrays.copyOfRange(text, start, end);
+    void writeWhole(LuaBuffer out, int start, int end) {
+        out.write(text, start, end);
     }
 
     private LuaString part(int start, int end) {
-        state.allocate(end - start);
-        return LuaString.wrap(java.util.Arrays.copyOfRange(text, start, end));
+        return LuaString.copy(state, text, start, end);
     }
 
     /// {@return all captures, or the whole match if there are none}

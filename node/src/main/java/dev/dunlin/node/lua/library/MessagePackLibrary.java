@@ -5,9 +5,11 @@ import static dev.dunlin.node.lua.library.Libraries.add;
 
 import dev.dunlin.node.lua.Arguments;
 import dev.dunlin.node.lua.LuaError;
+import dev.dunlin.node.lua.LuaResults;
 import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.lua.LuaTable;
+import dev.dunlin.node.lua.Ops;
 
 /// The table `cmsgpack`.
 final class MessagePackLibrary {
@@ -59,13 +61,11 @@ final class MessagePackLibrary {
         }
         boolean all = limit == 0 && offset == 0;
         var reader = new MessagePackReader(state, data, offset);
-        var values = new java.util.ArrayList<Object>();
-        while (reader.hasMore() && (all || values.size() < limit)) {
+        var values = new LuaResults(state);
+        while (reader.hasMore() && (all || values.count() < limit)) {
             values.add(reader.read());
         }
-        if (!all) {
-            values.addFirst(reader.hasMore() ? (double) reader.position() : -1.0);
-        }
-        return values.toArray();
+        Object[] next = {reader.hasMore() ? (double) reader.position() : -1.0};
+        return all ? values.toArray() : Ops.join(next, values.toArray(), state);
     }
 }

@@ -48,6 +48,7 @@ final class MessagePackReader {
     }
 
     @Nullable Object read() {
+        state.step();
         int type = (int) number(1);
         if (type < 0x80) {
             return (double) type;
@@ -94,10 +95,10 @@ final class MessagePackReader {
 
     private LuaString string(long length) {
         require(length);
-        state.allocate(length);
+
         int start = at;
         at += (int) length;
-        return LuaString.wrap(java.util.Arrays.copyOfRange(data, start, at));
+        return LuaString.copy(state, data, start, at);
     }
 
     private void enter(long elements) {

@@ -1,30 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.lua.library;
 
+import dev.dunlin.node.lua.LuaBuffer;
 import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.lua.LuaTable;
 import org.jspecify.annotations.Nullable;
 
 /// Writes values as MessagePack. Numbers without a fraction become whole numbers, and tables with the keys 1, 2, 3 ... become arrays.
-final class MessagePackWriter extends ValueWriter {
+final class MessagePackWriter {
     /// Tables within more than this many others are written as nil.
     private static final int DEPTH_MAX = 16;
 
+    private final LuaState state;
+    private final LuaBuffer out;
+
     MessagePackWriter(LuaState state) {
-        super(state);
+        this.state = state;
+        this.out = new LuaBuffer(state);
+    }
+
+    /// {@return everything that was written}
+    LuaString result() {
+        return out.result();
     }
 
     /// Writes a type and a number of this many bytes.
     private void put(int type, long value, int count) {
-        ensure(count + 1);
-        bytes[size++] = (byte) type;
+        out.write(type);
         for (int shift = 8 * (count - 1); shift >= 0; shift -= 8) {
-            bytes[size++] = (byte) (value >> shift);
+            out.write((int) (value >> shift));
         }
     }
 
     void write(@Nullable Object value, int depth) {
+        state.step();
         switch (value) {
             case LuaString text -> string(text);
             case Double number -> number(number);
@@ -45,9 +55,7 @@ final class MessagePackWriter extends ValueWriter {
         } else {
             put(0xDB, length, 4);
         }
-        ensure(length);
-        System.arraycopy(text.bytes(), 0, bytes, size, length);
-        size += length;
+        out.write(text);
     }
 
     private void number(double value) {

@@ -5,25 +5,28 @@ import static dev.dunlin.node.lua.library.Libraries.add;
 
 import dev.dunlin.node.lua.Arguments;
 import dev.dunlin.node.lua.Builtin;
+import dev.dunlin.node.lua.LuaBuffer;
 import dev.dunlin.node.lua.LuaError;
 import dev.dunlin.node.lua.LuaFunction;
+import dev.dunlin.node.lua.LuaNumbers;
 import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.lua.LuaTable;
 import dev.dunlin.node.lua.Ops;
-import java.io.ByteArrayOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /// The table `string`, whose functions are also the methods of strings.
 final class StringLibrary {
     private static final String SPECIAL = "^$*+?.([%-";
 
+    private static final int ITERATOR_BYTES = 128;
+
     private StringLibrary() {}
 
     static void open(LuaState state) {
         LuaTable string = Libraries.table(state, "string");
-        add(string, "byte", StringLibrary::bytes);
-        add(string, "char", StringLibrary::chars);
+        add(string, "byte", arguments -> bytes(state, arguments));
+        add(string, "char", arguments -> chars(state, arguments));
         add(string, "dump", StringLibrary::dump);
         add(string, "find", arguments -> find(state, arguments, true));
         add(string, "format", new FormatText(state)::format);
@@ -35,7 +38,7 @@ final class StringLibrary {
         add(string, "match", arguments -> find(state, arguments, false));
         add(string, "rep", arguments -> repeat(state, arguments));
         add(string, "reverse", arguments -> reverse(state, arguments));
-        add(string, "sub", StringLibrary::part);
+        add(string, "sub", arguments -> part(state, arguments));
         add(string, "upper", arguments -> shift(state, arguments, 'a', 'z', -32));
         var metatable = new LuaTable(state);
         metatable.set(LuaString.of("__index"), string);
@@ -47,28 +50,34 @@ final class StringLibrary {
         return position >= 0 ? position : Math.max(0, position + length + 1);
     }
 
-    private static Object bytes(Arguments arguments) {
+    private static Object bytes(LuaState state, Arguments arguments) {
         LuaString s = arguments.string(0);
         int first = fromStart(arguments.integer(1, 1), s.length());
         int last = Math.min(fromStart(arguments.integer(2, first), s.length()), s.length());
         first = Math.max(1, first);
-        Object[] codes = new Object[Math.max(0, last - first + 1)];
+        int count = Math.max(0, last - first + 1);
+        if (count > BaseLibrary.RESULTS_MAX) {
+            throw LuaError.inBuiltin("stack overflow (string slice too long)");
+        }
+        Object[] codes = state.newValues(count);
         for (int i = 0; i < codes.length; i++) {
+            state.step();
             codes[i] = (double) (s.bytes()[first - 1 + i] & 0xFF);
         }
         return codes;
     }
 
-    private static Object chars(Arguments arguments) {
-        byte[] bytes = new byte[arguments.count()];
-        for (int i = 0; i < bytes.length; i++) {
+    private static Object chars(LuaState state, Arguments arguments) {
+        var bytes = new LuaBuffer(state, arguments.count());
+        for (int i = 0; i < arguments.count(); i++) {
+            state.step();
             int code = arguments.integer(i);
             if (code < 0 || code > 255) {
                 throw arguments.bad(i, "invalid value");
             }
-            bytes[i] = (byte) code;
+            bytes.write(code);
         }
-        return LuaString.wrap(bytes);
+        return bytes.result();
     }
 
     private static Object dump(Arguments arguments) {
@@ -82,15 +91,16 @@ final class StringLibrary {
 
     private static Object shift(
             LuaState state, Arguments arguments, char from, char to, int distance) {
-        LuaString s = arguments.string(0);
-        state.allocate(s.length());
-        byte[] bytes = s.bytes().clone();
-        for (int i = 0; i < bytes.length; i++) {
-            if (bytes[i] >= from && bytes[i] <= to) {
-                bytes[i] += (byte) distance;
-            }
-        }
-        return LuaString.wrap(bytes);
+        byte[] text = arguments.string(0).bytes();
+        return LuaString.create(
+                state,
+                text.length,
+                bytes -> {
+                    for (int i = 0; i < text.length; i++) {
+                        byte c = text[i];
+                        bytes[i] = c >= from && c <= to ? (byte) (c + distance) : c;
+                    }
+                });
     }
 
     private static Object repeat(LuaState state, Arguments arguments) {
@@ -100,29 +110,38 @@ final class StringLibrary {
         if (bytes > Integer.MAX_VALUE - 16) {
             throw LuaError.inBuiltin("resulting string too large");
         }
-        state.allocate(bytes);
-        byte[] all = new byte[(int) bytes];
-        for (int at = 0; at < all.length; at += s.length()) {
-            System.arraycopy(s.bytes(), 0, all, at, s.length());
-        }
-        return LuaString.wrap(all);
+        return LuaString.create(
+                state,
+                bytes,
+                all -> {
+                    // Doubles what is there, which takes few calls even for a single character.
+                    int filled = Math.min(s.length(), all.length);
+                    System.arraycopy(s.bytes(), 0, all, 0, filled);
+                    while (filled < all.length) {
+                        int more = Math.min(filled, all.length - filled);
+                        System.arraycopy(all, 0, all, filled, more);
+                        filled += more;
+                    }
+                });
     }
 
     private static Object reverse(LuaState state, Arguments arguments) {
         byte[] from = arguments.string(0).bytes();
-        state.allocate(from.length);
-        byte[] to = new byte[from.length];
-        for (int i = 0; i < from.length; i++) {
-            to[from.length - 1 - i] = from[i];
-        }
-        return LuaString.wrap(to);
+        return LuaString.create(
+                state,
+                from.length,
+                to -> {
+                    for (int i = 0; i < from.length; i++) {
+                        to[from.length - 1 - i] = from[i];
+                    }
+                });
     }
 
-    private static Object part(Arguments arguments) {
+    private static Object part(LuaState state, Arguments arguments) {
         LuaString s = arguments.string(0);
         int first = Math.max(1, fromStart(arguments.integer(1), s.length()));
         int last = Math.min(s.length(), fromStart(arguments.integer(2, -1), s.length()));
-        return first > last ? LuaString.EMPTY : s.part(first - 1, last);
+        return first > last ? LuaString.EMPTY : s.part(state, first - 1, last);
     }
 
     // Patterns
@@ -133,8 +152,7 @@ final class StringLibrary {
         int start = fromStart(arguments.integer(2, 1), text.length()) - 1;
         start = Math.min(Math.max(0, start), text.length());
         if (find && (Ops.isTrue(arguments.get(3)) || isPlain(pattern))) {
-            int at = indexOf(text.bytes(), pattern.bytes(), start);
-            state.steps(text.length() >> 3);
+            int at = indexOf(state, text.bytes(), pattern.bytes(), start);
             return at < 0 ? null : new Object[] {at + 1.0, (double) (at + pattern.length())};
         }
         boolean anchored = pattern.length() > 0 && pattern.bytes()[0] == '^';
@@ -146,7 +164,9 @@ final class StringLibrary {
                     return matcher.all(at, end);
                 }
                 Object[] place = {at + 1.0, (double) end};
-                return matcher.captures() == 0 ? place : Ops.join(place, matcher.all(at, end));
+                return matcher.captures() == 0
+                        ? place
+                        : Ops.join(place, matcher.all(at, end), state);
             }
             if (anchored) {
                 break;
@@ -167,8 +187,9 @@ final class StringLibrary {
         return true;
     }
 
-    private static int indexOf(byte[] text, byte[] part, int from) {
+    private static int indexOf(LuaState state, byte[] text, byte[] part, int from) {
         for (int at = from; at <= text.length - part.length; at++) {
+            state.step();
             if (java.util.Arrays.equals(text, at, at + part.length, part, 0, part.length)) {
                 return at;
             }
@@ -179,6 +200,7 @@ final class StringLibrary {
     private static Object matches(LuaState state, Arguments arguments) {
         LuaString text = arguments.string(0);
         LuaString pattern = arguments.string(1);
+        state.allocate(ITERATOR_BYTES);
         int[] next = {0};
         return new Builtin(
                 "gmatch",
@@ -206,19 +228,25 @@ final class StringLibrary {
                 || replacement instanceof LuaFunction)) {
             throw arguments.bad(2, "string/function/table expected");
         }
+        LuaString template =
+                replacement instanceof LuaTable || replacement instanceof LuaFunction
+                        ? null
+                        : arguments.string(2);
         int max = arguments.integer(3, text.length() + 1);
         boolean anchored = pattern.length() > 0 && pattern.bytes()[0] == '^';
         var matcher = new LuaPattern(state, text, pattern);
-        var result = new ByteArrayOutputStream(text.length());
+        var result = new LuaBuffer(state, text.length());
         int at = 0;
         int count = 0;
         while (count < max) {
             int end = matcher.match(at, anchored ? 1 : 0);
             if (end != LuaPattern.NO_MATCH) {
                 count++;
-                int before = result.size();
-                result.writeBytes(replacement(state, matcher, replacement, arguments, at, end));
-                state.allocate(result.size() - before);
+                if (template != null) {
+                    expand(state, matcher, template, result, at, end);
+                } else {
+                    lookUp(state, matcher, replacement, result, at, end);
+                }
             }
             if (end != LuaPattern.NO_MATCH && end > at) {
                 at = end;
@@ -232,44 +260,50 @@ final class StringLibrary {
             }
         }
         if (at < text.length()) {
-            result.write(text.bytes(), at, text.length() - at);
+            result.write(text.bytes(), at, text.length());
         }
-        return new Object[] {LuaString.wrap(result.toByteArray()), (double) count};
+        return new Object[] {result.result(), (double) count};
     }
 
-    private static byte[] replacement(
+    /// Writes what a table has for a match, or what a function returns for it.
+    private static void lookUp(
             LuaState state,
             LuaPattern matcher,
             @Nullable Object replacement,
-            Arguments arguments,
+            LuaBuffer result,
             int start,
             int end) {
         Object value =
-                switch (replacement) {
-                    case LuaTable table ->
-                            Ops.index(table, matcher.capture(0, start, end), state, null);
-                    case LuaFunction function ->
-                            LuaFunction.first(state.nested(function, matcher.all(start, end)));
-                    case null, default -> expand(matcher, arguments.string(2), start, end);
-                };
-        return switch (value) {
-            case LuaString s -> s.bytes();
-            case Double d -> dev.dunlin.node.lua.LuaNumbers.text(d).bytes();
-            case null -> matcher.whole(start, end);
-            default -> {
-                if (!Ops.isTrue(value)) {
-                    yield matcher.whole(start, end);
-                }
-                throw LuaError.inBuiltin(
-                        "invalid replacement value (a " + Ops.typeName(value) + ")");
-            }
-        };
+                replacement instanceof LuaFunction function
+                        ? LuaFunction.first(state.nested(function, matcher.all(start, end)))
+                        : Ops.index(replacement, matcher.capture(0, start, end), state, null);
+        if (Ops.isTrue(value)) {
+            write(result, value);
+        } else {
+            matcher.writeWhole(result, start, end);
+        }
     }
 
-    /// {@return a replacement in which `%1` stands for a capture}
-    private static LuaString expand(LuaPattern matcher, LuaString template, int start, int end) {
+    private static void write(LuaBuffer result, @Nullable Object value) {
+        switch (value) {
+            case LuaString s -> result.write(s);
+            case Double d -> result.write(LuaNumbers.text(d));
+            case null, default ->
+                    throw LuaError.inBuiltin(
+                            "invalid replacement value (a " + Ops.typeName(value) + ")");
+        }
+    }
+
+    /// Writes a replacement in which `%1` stands for a capture.
+    private static void expand(
+            LuaState state,
+            LuaPattern matcher,
+            LuaString template,
+            LuaBuffer result,
+            int start,
+            int end) {
         byte[] bytes = template.bytes();
-        var result = new ByteArrayOutputStream(bytes.length);
+
         int at = 0;
         while (at < bytes.length) {
             if (bytes[at] != '%') {
@@ -278,15 +312,14 @@ final class StringLibrary {
             }
             int c = at + 1 < bytes.length ? bytes[at + 1] : 0;
             at += 2;
+            state.step();
             if (c < '0' || c > '9') {
                 result.write(c);
             } else if (c == '0') {
-                result.writeBytes(matcher.whole(start, end));
+                matcher.writeWhole(result, start, end);
             } else {
-                Object capture = matcher.capture(c - '1', start, end);
-                result.writeBytes(LuaString.of(Ops.rawText(capture)).bytes());
+                write(result, matcher.capture(c - '1', start, end));
             }
         }
-        return LuaString.wrap(result.toByteArray());
     }
 }

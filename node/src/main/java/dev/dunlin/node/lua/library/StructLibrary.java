@@ -4,14 +4,13 @@ package dev.dunlin.node.lua.library;
 import static dev.dunlin.node.lua.library.Libraries.add;
 
 import dev.dunlin.node.lua.Arguments;
+import dev.dunlin.node.lua.LuaBuffer;
 import dev.dunlin.node.lua.LuaError;
 import dev.dunlin.node.lua.LuaNumbers;
+import dev.dunlin.node.lua.LuaResults;
 import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.lua.LuaTable;
-import java.io.ByteArrayOutputStream;
-import java.util.ArrayList;
-import java.util.List;
 
 /// The table `struct`: numbers and strings as C lays them out in memory.
 ///
@@ -29,7 +28,7 @@ final class StructLibrary {
     static void open(LuaState state) {
         LuaTable struct = Libraries.table(state, "struct");
         add(struct, "pack", arguments -> pack(state, arguments));
-        add(struct, "unpack", StructLibrary::unpack);
+        add(struct, "unpack", arguments -> unpack(state, arguments));
         add(struct, "size", StructLibrary::size);
     }
 
@@ -125,11 +124,11 @@ final class StructLibrary {
 
     private static Object pack(LuaState state, Arguments arguments) {
         var format = new Format(arguments.string(0));
-        var result = new ByteArrayOutputStream();
+        var result = new LuaBuffer(state);
         int argument = 1;
         while (format.next()) {
-            int before = result.size();
-            for (int i = format.padding(before); i > 0; i--) {
+            state.step();
+            for (int i = format.padding(result.size()); i > 0; i--) {
                 result.write(0);
             }
             switch (format.letter) {
@@ -159,26 +158,25 @@ final class StructLibrary {
                 default ->
                         write(result, LuaNumbers.toUnsigned(arguments.number(argument++)), format);
             }
-            state.allocate(result.size() - before);
         }
-        return LuaString.wrap(result.toByteArray());
+        return result.result();
     }
 
-    private static void write(ByteArrayOutputStream result, long value, Format format) {
+    private static void write(LuaBuffer result, long value, Format format) {
         for (int i = 0; i < format.size; i++) {
             int place = format.bigEndian ? format.size - 1 - i : i;
             result.write(place < 8 ? (int) (value >> (8 * place)) : 0);
         }
     }
 
-    private static Object unpack(Arguments arguments) {
+    private static Object unpack(LuaState state, Arguments arguments) {
         var format = new Format(arguments.string(0));
         byte[] data = arguments.string(1).bytes();
         int at = arguments.integer(2, 1) - 1;
         if (at < 0) {
             throw arguments.bad(2, "offset must be 1 or greater");
         }
-        List<Object> values = new ArrayList<>();
+        var values = new LuaResults(state);
         while (format.next()) {
             at += format.padding(at);
             requireData(arguments, data, at, format.size);
@@ -191,14 +189,13 @@ final class StructLibrary {
                 case 'd' -> values.add(Double.longBitsToDouble(read(data, at, format)));
                 case 'c' -> {
                     if (size == 0) {
-                        if (values.isEmpty() || !(values.getLast() instanceof Double previous)) {
+                        if (!(values.removeLast() instanceof Double previous)) {
                             throw LuaError.inBuiltin("format 'c0' needs a previous size");
                         }
-                        values.removeLast();
                         size = previous.intValue();
                         requireData(arguments, data, at, size);
                     }
-                    values.add(LuaString.wrap(java.util.Arrays.copyOfRange(data, at, at + size)));
+                    values.add(LuaString.copy(state, data, at, at + size));
                 }
                 case 's' -> {
                     int end = at;
@@ -208,7 +205,7 @@ final class StructLibrary {
                     if (end == data.length) {
                         throw LuaError.inBuiltin("unfinished string in data");
                     }
-                    values.add(LuaString.wrap(java.util.Arrays.copyOfRange(data, at, end)));
+                    values.add(LuaString.copy(state, data, at, end));
                     size = end + 1 - at;
                 }
                 default -> values.add(number(read(data, at, format), format));

@@ -4,6 +4,7 @@ package dev.dunlin.node.lua.library;
 import static dev.dunlin.node.lua.library.Libraries.add;
 
 import dev.dunlin.node.lua.Arguments;
+import dev.dunlin.node.lua.LuaBuffer;
 import dev.dunlin.node.lua.LuaError;
 import dev.dunlin.node.lua.LuaFunction;
 import dev.dunlin.node.lua.LuaNumbers;
@@ -11,7 +12,6 @@ import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.lua.LuaTable;
 import dev.dunlin.node.lua.Ops;
-import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /// The table `table`.
@@ -24,9 +24,9 @@ final class TableLibrary {
         add(table, "foreach", arguments -> forEach(state, arguments));
         add(table, "foreachi", arguments -> forEachElement(state, arguments));
         add(table, "getn", arguments -> (double) arguments.table(0).length());
-        add(table, "insert", TableLibrary::insert);
+        add(table, "insert", arguments -> insert(state, arguments));
         add(table, "maxn", TableLibrary::largestNumber);
-        add(table, "remove", TableLibrary::remove);
+        add(table, "remove", arguments -> remove(state, arguments));
         add(table, "setn", TableLibrary::obsolete);
         add(table, "sort", arguments -> sort(state, arguments));
     }
@@ -36,8 +36,15 @@ final class TableLibrary {
         LuaString separator = arguments.isNil(1) ? LuaString.EMPTY : arguments.string(1);
         int first = arguments.integer(2, 1);
         int last = arguments.isNil(3) ? table.length() : arguments.integer(3);
-        var parts = new ArrayList<LuaString>();
+        // Numbers are left out of the estimate, because their texts would have to be made twice.
         long bytes = 0;
+        for (long i = first; i <= last && table.get((int) i) != null; i++) {
+            state.step();
+            bytes +=
+                    (i > first ? separator.length() : 0)
+                            + (table.get((int) i) instanceof LuaString s ? s.length() : 0L);
+        }
+        var result = new LuaBuffer(state, bytes);
         for (long i = first; i <= last; i++) {
             Object value = table.get((int) i);
             LuaString part =
@@ -52,15 +59,13 @@ final class TableLibrary {
                                                 + i
                                                 + " in table for 'concat'");
                     };
-            if (i > first && separator.length() > 0) {
-                parts.add(separator);
-                bytes += separator.length();
+            if (i > first) {
+                result.write(separator);
             }
-            parts.add(part);
-            bytes += part.length();
+            result.write(part);
             state.step();
         }
-        return Ops.join(parts.toArray(LuaString[]::new), bytes, state);
+        return result.result();
     }
 
     private static @Nullable Object forEach(LuaState state, Arguments arguments) {
@@ -97,15 +102,17 @@ final class TableLibrary {
         return LuaFunction.NONE;
     }
 
-    private static Object insert(Arguments arguments) {
+    private static Object insert(LuaState state, Arguments arguments) {
         LuaTable table = arguments.table(0);
         Ops.requireWritable(table);
+        state.step();
         int end = table.length() + 1;
         switch (arguments.count()) {
             case 2 -> table.set(end, arguments.get(1));
             case 3 -> {
                 int position = arguments.integer(1);
                 for (int i = Math.max(end, position); i > position; i--) {
+                    state.step();
                     table.set(i, table.get(i - 1));
                 }
                 table.set(position, arguments.get(2));
@@ -115,7 +122,7 @@ final class TableLibrary {
         return LuaFunction.NONE;
     }
 
-    private static @Nullable Object remove(Arguments arguments) {
+    private static @Nullable Object remove(LuaState state, Arguments arguments) {
         LuaTable table = arguments.table(0);
         Ops.requireWritable(table);
         int length = table.length();
@@ -125,6 +132,7 @@ final class TableLibrary {
         }
         Object removed = table.get(position);
         for (int i = position; i < length; i++) {
+            state.step();
             table.set(i, table.get(i + 1));
         }
         table.set(length, null);

@@ -1,0 +1,269 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.node.server.ServerProcess.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Code of users that does not end: other clients can stop it, and so can a shutdown.
+@Timeout(180)
+class ScriptDeadlineTest {
+    private static final String HALF_WRITTEN =
+            "EVAL \"redis.call('SET', 'half', 1) redis.call('SET', 'other', 1) while true do end\" 0\r\n";
+
+    private static final List<String> ENDLESS =
+            List.of(
+                    "while true do pcall(function() while true do end end) end",
+                    "xpcall(error, function() while true do end end)",
+                    "return tostring(setmetatable({}, {__tostring = function() while true do end end}))",
+                    "while true do coroutine.resume(coroutine.create(function() while true do end end)) end",
+                    "coroutine.wrap(function() while true do redis.call('GET', 'long') end end)()",
+                    "local function f() return 1 + f() end while true do coroutine.resume(coroutine.create(f)) end",
+                    "table.sort({3, 2, 1}, function() while true do end end)",
+                    "load(function() while true do end end)",
+                    "local s = 'return 1' .. ('+a'):rep(3e3) while true do loadstring(s) end",
+                    "return ('a'):rep(40):find(('a*'):rep(40) .. 'b')",
+                    "return ('a'):rep(8e6):find(('a'):rep(4e6) .. 'b', 1, true)",
+                    "return ('('):rep(2e7):find('%b()')",
+                    "return ('a'):rep(1e6):find('[' .. ('b'):rep(1e6) .. 'a]*c')",
+                    "table.insert({}, -2e9, 1)",
+                    "local a, b = ('x'):rep(5e7), ('x'):rep(5e7) while a == b do end",
+                    "local s = ('x'):rep(5e7) while true do redis.sha1hex(s) end",
+                    "while true do pcall(cjson.decode, ('1-'):rep(3e4)) end",
+                    "local t = {} for i = 1, 99 do t = {t, t} end return t");
+
+    @TempDir private Path dir;
+
+    private static void awaitBusy(int port) {
+        TestNodes.await(
+                "others get BUSY",
+                30,
+                () -> {
+                    try (var client = new RawConnection(port)) {
+                        return client.call("PING").startsWith("-BUSY ");
+                    }
+                });
+    }
+
+    private static void send(RawConnection client, String... words) {
+        client.send("*" + words.length + "\r\n");
+        for (String word : words) {
+            client.send("$" + word.length() + "\r\n" + word + "\r\n");
+        }
+    }
+
+    private static String library(String name, String topLevel) {
+        return "#!lua name=%s\n%s redis.register_function('%s', function() return 1 end)"
+                .formatted(name, topLevel, name);
+    }
+
+    private ServerProcess process(String... options) throws IOException {
+        List<String> all =
+                new ArrayList<>(List.of("--cluster-enabled", "no", "--busy-reply-threshold", "50"));
+        all.addAll(List.of(options));
+        var node =
+                new ServerProcess(
+                        Kind.DUNLIN, List.of("-Xmx512m"), dir, 1000, all.toArray(String[]::new));
+        TestNodes.await("it answers", 60, node::answers);
+        return node;
+    }
+
+    @Test
+    void givenScriptsThatDoNotEnd_whenKilled_thenEachEnds() throws Exception {
+        try (var node = process();
+                var script = new RawConnection(node.port())) {
+            node.ask("SETRANGE", "long", "5000000", "x");
+            for (String endless : ENDLESS) {
+                send(script, "EVAL", endless, "0");
+                awaitBusy(node.port());
+
+                assertThat(node.ask("SCRIPT", "KILL")).as(endless).isEqualTo("+OK");
+                assertThat(script.reply()).as(endless).contains("Script killed by user");
+            }
+        }
+    }
+
+    @Test
+    void givenALibraryThatDoesNotEnd_whenLoaded_thenItTimesOut() throws Exception {
+        try (var node = process()) {
+            for (String topLevel :
+                    List.of(
+                            "local i = 1 while i < 10 do end",
+                            "while true do pcall(function() while true do end end) end")) {
+                assertThat(node.ask("FUNCTION", "LOAD", library("f", topLevel)))
+                        .isEqualTo("-ERR Error registering functions: ERR FUNCTION LOAD timeout");
+            }
+
+            assertThat(node.ask("FUNCTION", "LIST")).isEqualTo("[]");
+            assertThat(node.ask("FUNCTION", "LOAD", library("f", ""))).isEqualTo("$f");
+        }
+    }
+
+    @Test
+    void givenSlowLibrariesInAFile_whenTheNodeStarts_thenItKeepsThemAndAnEndlessOneCanBeKilled()
+            throws Exception {
+        var file = new StringBuilder();
+        for (String text :
+                List.of(
+                        library("endless", "while true do end"),
+                        library(
+                                "slow",
+                                "local t = os.clock() while os.clock() < t + 0.8 do end"))) {
+            file.append(
+                    "*3\r\n$8\r\nFUNCTION\r\n$4\r\nLOAD\r\n$%d\r\n%s\r\n"
+                            .formatted(text.length(), text));
+        }
+        Files.writeString(dir.resolve("appendonly.aof"), file);
+        try (Node node = TestNodes.start(dir, "appendonly", "yes", "busy-reply-threshold", "50");
+                var client = new RawConnection(node.port())) {
+            TestNodes.await("it serves", 20, () -> TestNodes.ask(node, "PING").equals("+PONG"));
+            send(client, "FCALL", "slow", "0");
+            awaitBusy(node.port());
+
+            assertThat(TestNodes.ask(node, "FUNCTION", "KILL")).isEqualTo("+OK");
+
+            assertThat(client.reply()).isEqualTo(":1");
+            assertThat(TestNodes.info(node, "number_of_libraries")).isEqualTo("2");
+            String payload = client.call("FUNCTION", "DUMP").substring(1);
+            assertThat(client.call("FUNCTION", "RESTORE", payload, "FLUSH"))
+                    .endsWith("FUNCTION LOAD timeout");
+            assertThat(client.call("FUNCTION", "DELETE", "endless")).isEqualTo("+OK");
+        }
+    }
+
+    @Test
+    void givenThousandsOfLibraries_whenMoreAreLoaded_thenALoadTakesNoLonger() throws Exception {
+        try (Node node = TestNodes.start(dir);
+                var client = new RawConnection(node.port())) {
+            // The fastest load of a group does not depend on what else the machine does.
+            long[] fastestNs = {
+                Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE
+            };
+            for (int i = 0; i < 1500; i++) {
+                long startNs = System.nanoTime();
+                assertThat(client.call("FUNCTION", "LOAD", library("f" + i, "")))
+                        .isEqualTo("$f" + i);
+                fastestNs[i / 300] = Math.min(fastestNs[i / 300], System.nanoTime() - startNs);
+            }
+
+            assertThat(fastestNs[4]).isLessThan(4 * fastestNs[0]);
+            assertThat(client.call("FCALL", "f0", "0")).isEqualTo(":1");
+            assertThat(
+                            client.call(
+                                    "FUNCTION",
+                                    "LOAD",
+                                    library("f7", "").replace("name=f7", "name=g")))
+                    .isEqualTo("-ERR Function f7 already exists");
+        }
+    }
+
+    @Test
+    void givenAFilterThatTakesTooLong_whenSearching_thenItGetsAnError() throws Exception {
+        try (Node node = TestNodes.start(dir, "busy-reply-threshold", "50");
+                var client = new RawConnection(node.port())) {
+            String attribute =
+                    "{\"a\":\"%s\",\"b\":\"%sb\"}"
+                            .formatted("a".repeat(2_000_000), "a".repeat(1_000_000));
+            client.call("VADD", "v", "VALUES", "2", "1", "1", "e", "SETATTR", attribute);
+
+            assertThat(client.call("VSIM", "v", "ELE", "e", "FILTER", ".b in .a"))
+                    .startsWith("-ERR FILTER took longer");
+            client.call("CONFIG", "SET", "busy-reply-threshold", "5000");
+            assertThat(client.call("VSIM", "v", "ELE", "e", "FILTER", "'ab' in .b"))
+                    .isEqualTo("[$e]");
+        }
+    }
+
+    @Test
+    void givenAScriptThatOnlyReads_whenSigtermComes_thenTheNodeSavesAndEnds() throws Exception {
+        try (var node = process("--save", "3600 1");
+                var script = new RawConnection(node.port())) {
+            node.ask("SET", "before", "1");
+            script.send("EVAL \"while true do end\" 0\r\n".repeat(100));
+            awaitBusy(node.port());
+
+            node.terminate();
+
+            restart(node);
+            assertThat(node.ask("GET", "before")).isEqualTo("$1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void givenAScriptThatHasWritten_whenTheNodeIsStopped_thenNoneOfItsWritesIsKept(boolean bySignal)
+            throws Exception {
+        try (var node =
+                        process(
+                                "--appendonly",
+                                "yes",
+                                "--save",
+                                "3600 1",
+                                "--shutdown-timeout",
+                                "1");
+                Node replica =
+                        TestNodes.start(
+                                dir.resolve("replica"), "replicaof", "127.0.0.1 " + node.port());
+                var script = new RawConnection(node.port());
+                var other = new RawConnection(node.port())) {
+            other.call("SET", "before", "1");
+            TestNodes.await(
+                    "the replica has it",
+                    60,
+                    () -> TestNodes.ask(replica, "GET", "before").equals("$1"));
+            script.send(HALF_WRITTEN + "SAVE\r\n");
+            awaitBusy(node.port());
+            assertThat(other.call("SHUTDOWN")).startsWith("-BUSY");
+
+            if (bySignal) {
+                node.terminate();
+            } else {
+                other.send("SHUTDOWN NOSAVE\r\n");
+            }
+
+            TestNodes.await("it has ended", 30, node::hasEnded);
+            assertThat(node.log()).doesNotContain("broken invariant");
+            assertThat(node.home().resolve("dump.rdb")).doesNotExist();
+            assertThat(TestNodes.ask(replica, "MGET", "before", "half")).isEqualTo("[$1 $-1]");
+            restart(node);
+            assertThat(node.ask("MGET", "before", "half")).isEqualTo("[$1 $-1]");
+        }
+    }
+
+    @Test
+    void givenALoopThatCannotBeInterrupted_whenSigtermComes_thenTheProcessEnds() throws Exception {
+        try (var node = process("--enable-debug-command", "yes");
+                var sleeper = new RawConnection(node.port())) {
+            sleeper.send("DEBUG SLEEP 1000\r\n");
+            TestNodes.await(
+                    "it is stuck",
+                    30,
+                    () -> {
+                        try (var client = new RawConnection(node.port())) {
+                            return !client.send("PING\r\n").hasReplyWithin(1000);
+                        }
+                    });
+
+            node.terminate();
+
+            TestNodes.await("it has ended", 60, node::hasEnded);
+            assertThat(node.log()).contains("the loop has stalled");
+        }
+    }
+
+    private static void restart(ServerProcess node) {
+        TestNodes.await("it has ended", 30, node::hasEnded);
+        node.start();
+        TestNodes.await("it answers", 60, node::answers);
+    }
+}
