@@ -112,7 +112,8 @@ final class ReplayedCommands {
                                 + failure
                                 + REWRITE_FIRST;
                     }
-                    if (failure.equals(RespError.DB_INDEX_OUT_OF_RANGE)) {
+                    if (failure.equals(RespError.DB_INDEX_OUT_OF_RANGE)
+                            || failure.equals(RespError.SELECT_IN_CLUSTER)) {
                         // After a failed SELECT, the next commands would change another database.
                         return "the append only file "
                                 + file

@@ -174,6 +174,19 @@ class DivergedReplicaTest {
     }
 
     @Test
+    void givenAPayloadWithoutChecksum_whenItComesFromTheLog_thenOnlyThereItIsAccepted()
+            throws Exception {
+        // A string of one byte, RDB version 10, and eight zeros.
+        String payload = "\0\1v\n\0" + "\0".repeat(8);
+        writeAppendOnlyFile("RESTORE k 0 " + payload);
+
+        Node node = start("node", "appendonly", "yes");
+
+        assertThat(ask(node, "GET", "k")).isEqualTo("$v");
+        assertThat(ask(node, "RESTORE", "other", "0", payload)).startsWith("-ERR DUMP payload");
+    }
+
+    @Test
     void givenACommandThatFailsInTheAppendOnlyFile_whenAReplicaStarts_thenItIsDiverged()
             throws Exception {
         writeAppendOnlyFile("SET k v", "MULTI", "RPUSH k 1", "EXEC", "SET after 1");

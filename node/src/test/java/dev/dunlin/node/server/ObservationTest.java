@@ -37,6 +37,8 @@ class ObservationTest {
                     "total_watched_keys",
                     "expired_subkeys",
                     "evicted_scripts",
+                    "total_divergences",
+                    "total_older_primaries",
                     "client_query_buffer_limit_disconnections",
                     "client_output_buffer_limit_disconnections",
                     "availability_zone",

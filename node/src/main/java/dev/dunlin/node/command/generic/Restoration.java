@@ -104,7 +104,7 @@ final class Restoration implements UnfinishedWork {
             if (!reader.sum(RestoredValue.SLICE_BYTES)) {
                 return false;
             }
-            if (!reader.isIntact()) {
+            if (!reader.isIntact() && !(ctx.client().fromPrimary() && reader.hasNoChecksum())) {
                 throw new CommandException(RespError.DUMP_VERSION_OR_CHECKSUM);
             }
             begin(args);

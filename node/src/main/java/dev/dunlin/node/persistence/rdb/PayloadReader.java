@@ -48,6 +48,14 @@ public final class PayloadReader implements RdbSource {
                 && Memory.getLong(address + summed) == crc;
     }
 
+    /// {@return whether the version is right and the checksum is 0, once [#sum] has all} Redis leaves the checksum out when it
+    /// migrates whole slots, and passes those payloads on to its replicas and its append-only file.
+    public boolean hasNoChecksum() {
+        return bytes >= DumpPayload.FOOTER_BYTES
+                && RdbReader.reads(version())
+                && Memory.getLong(address + summed) == 0;
+    }
+
     private int version() {
         return Memory.getShort(address + bytes - DumpPayload.FOOTER_BYTES) & 0xffff;
     }
