@@ -244,7 +244,8 @@ final class BusLoop {
             }
             case Effect.ReplicateFrom(var primary, var address, boolean fullSync) ->
                     host.replicateFrom(primary, address, fullSync);
-            case Effect.PromoteSelf(long configEpoch) -> host.becomePrimary(configEpoch);
+            case Effect.PromoteSelf(var stamp) -> host.becomePrimary(stamp);
+            case Effect.BeginHistory(var stamp) -> host.beginHistory(stamp);
             case Effect.EmptyDatabase() -> host.emptyDatabase();
             case Effect.PauseWrites(long untilMs) -> host.pauseWrites(untilMs);
             case Effect.AwaitOffset(long offset, long untilMs) -> host.awaitOffset(offset, untilMs);

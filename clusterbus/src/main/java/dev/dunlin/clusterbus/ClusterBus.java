@@ -168,6 +168,8 @@ public final class ClusterBus implements AutoCloseable {
                             network,
                             new NameLookups(loop, names),
                             host);
+            // No peer may get an answer before the engine knows how new the data is.
+            loop.execute(bus::reportHost);
             server = BusServer.open(network, listenOn(config), bus::onAccepted);
             started = true;
         } finally {
@@ -281,8 +283,7 @@ public final class ClusterBus implements AutoCloseable {
         submit(() -> bus.feed(new Event.HostResumed(clock.nowMs())));
     }
 
-    /// Call this once after the start if the data set has keys. Slots that nobody owns become this node's; the host is told to
-    /// delete keys in slots of other nodes.
+    /// Call this when the node begins to be a primary; see [Event.KeysFound].
     public void keysFound(SlotSet slots) {
         submit(() -> bus.feed(new Event.KeysFound(slots, clock.nowMs())));
     }

@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus;
 
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
@@ -13,7 +14,7 @@ import dev.dunlin.clusterbus.wire.PublishBody;
 /// Thread: every method is called on the bus loop and must return at once: questions are answered from volatile fields, and
 /// orders are passed to the data loop as messages, in the order they arrive. An exception from any of them stops the bus.
 public interface ClusterHost {
-    /// {@return where replication stands; asked for on every tick}
+    /// {@return where replication stands; asked for on every tick, and about the loaded data before the first}
     HostStatus status();
 
     /// {@return how long ago the data loop last finished a turn}
@@ -31,7 +32,11 @@ public interface ClusterHost {
     void replicateFrom(NodeId primary, NodeAddress address, boolean fullSync);
 
     /// Become a primary: stop replicating, keep the data, start a new replication id with the old one as secondary.
-    void becomePrimary(long configEpoch);
+    void becomePrimary(HistoryStamp stamp);
+
+    /// Stay a primary, and start a new replication id with the old one as secondary. A node that starts as a primary must not change
+    /// its data or feed replicas before this.
+    void beginHistory(HistoryStamp stamp);
 
     /// Remove every key.
     void emptyDatabase();

@@ -105,12 +105,7 @@ final class AdminCommands {
         core.table.migrating.clear();
         core.table.importing.clear();
         core.table.unbindAll(myself);
-        if (wasReplica) {
-            roles.becomePrimary();
-            // Only a primary can tell its files that the keys are gone.
-            core.outbox.host(new Effect.PromoteSelf(myself.configEpoch));
-            core.outbox.host(new Effect.EmptyDatabase());
-        }
+        roles.becomePrimary();
         for (Node node : List.copyOf(core.table.nodes())) {
             if (!node.isMyself()) {
                 membership.forget(node);
@@ -121,6 +116,13 @@ final class AdminCommands {
         myself.shardId = command.hard() ? ShardId.random(core.random) : myself.shardId;
         if (command.hard()) {
             core.table.resetEpochs(core.randomId());
+        }
+        if (wasReplica) {
+            // Only a primary can tell its files that the keys are gone.
+            core.outbox.host(new Effect.PromoteSelf(core.newStamp()));
+            core.outbox.host(new Effect.EmptyDatabase());
+        } else {
+            core.outbox.host(new Effect.BeginHistory(core.newStamp()));
         }
         core.outbox.saveAndSync();
         core.topologyChanged();

@@ -30,7 +30,11 @@ public final class ClusterEngine {
     private final FailoverElection election;
     private final ManualFailover manualFailover;
     private final ReplicaMigration replicaMigration;
-    private final SlotOwnership ownership;
+
+    private final StrayKeys strayKeys;
+    private final UnfinishedImports imports;
+    private final Recovery recovery;
+    private final Epochs epochs;
     private final SlotCommands slotCommands;
     private final AdminCommands adminCommands;
     private final Publisher publisher;
@@ -41,7 +45,7 @@ public final class ClusterEngine {
     /// Time of the last tick: a gap longer than the lease means that this process was frozen.
     private long lastTickMs;
 
-    /// Starts from what was on disk; the first tick brings the first view, the first connections and, for a replica, the
+    /// Starts from what was on disk. The first event should be a [Event.HostReported] about the loaded data. The first tick brings the first view, the first connections and, for a replica, the
     /// order to replicate.
     ///
     /// @param state content of nodes.conf, or [#freshState]
@@ -59,10 +63,13 @@ public final class ClusterEngine {
         lookups = new Lookups(core, links, membership);
         lease = new WriteLease(core);
         var grants = new LeaseGrants(core);
-        manualFailover = new ManualFailover(core, heartbeats, headers);
+        manualFailover = new ManualFailover(core, heartbeats, headers, lease);
         var roles = new Roles(core, heartbeats, lease, manualFailover);
-        var epochs = new Epochs(core, lease, heartbeats);
-        ownership = new SlotOwnership(core, headers, roles, epochs, lease);
+        epochs = new Epochs(core, lease, heartbeats);
+        strayKeys = new StrayKeys(core);
+        imports = new UnfinishedImports(core, epochs, heartbeats);
+        recovery = new Recovery(core, headers, heartbeats, lease);
+        var ownership = new SlotOwnership(core, headers, roles, epochs, lease, strayKeys);
         failures = new FailureDetection(core, links, heartbeats, headers, lease);
         var gossip = new GossipRules(core, failures, membership);
         election = new FailoverElection(core, headers, heartbeats, manualFailover, roles);
@@ -127,6 +134,7 @@ public final class ClusterEngine {
         core.nowMs = Math.max(core.nowMs, event.nowMs());
         noticeFreeze();
         lease.observeTime();
+        manualFailover.checkDeadline();
         switch (event) {
             case Event.Tick _ -> tick();
             case Event.Accepted(LinkId link, String peerIp, String localIp, long _) ->
@@ -143,16 +151,11 @@ public final class ClusterEngine {
                     publisher.publish(publish.sharded(), publish.body());
             case Event.HostReported(HostStatus status, long _) -> hostReported(status);
             case Event.WritesPaused(long offset, long _) -> {
-                core.status =
-                        new HostStatus(
-                                offset,
-                                core.status.primary(),
-                                core.status.link(),
-                                core.status.sinceMs());
+                core.status = core.status.withOffset(offset);
                 manualFailover.writesPaused(links);
             }
             case Event.AddressesFound answer -> lookups.found(answer);
-            case Event.KeysFound found -> ownership.keysFound(found.slots());
+            case Event.KeysFound found -> strayKeys.found(found.slots());
             case Event.ConfigChanged changed -> adminCommands.configured(changed.config());
             case Event.HostStalled _ -> stalled();
             case Event.HostResumed _ -> resumed();
@@ -181,6 +184,7 @@ public final class ClusterEngine {
             failures.tick();
             manualFailover.tick();
             replicaMigration.tick();
+            imports.tick();
         }
         if (views.isDue()) {
             core.outbox.changed();
@@ -193,6 +197,8 @@ public final class ClusterEngine {
         Node primary = core.myself().primary;
         if (primary != null) {
             core.outbox.host(Roles.follow(primary, false));
+        } else if (core.myself().isPrimary() && !core.recovering) {
+            core.outbox.host(new Effect.BeginHistory(core.newStamp()));
         }
     }
 
@@ -202,8 +208,10 @@ public final class ClusterEngine {
         // and would give us a false rank in the new one.
         boolean current =
                 primary == null ? status.primary() == null : primary.id().equals(status.primary());
-        if (current) {
+        // Before the start, the host reports what it has loaded and does not know its role.
+        if (current || !started) {
             core.status = status;
+            strayKeys.statusChanged();
             manualFailover.checkCaughtUp();
         }
     }
@@ -247,11 +255,17 @@ public final class ClusterEngine {
         };
     }
 
-    /// Does what every step ends with: the election, the cluster state, the lease, and the save and the view if they are due.
+    /// Does what every step ends with: the election, the lease, the recovery, the cluster state, and the save and the view if they are due.
     private List<Effect> settle() {
         election.step();
-        state.evaluateIfNeeded(lease.isAwaited());
         lease.settle();
+        if (lease.needsNewEpoch()) {
+            epochs.outbidReplicas();
+        }
+        if (started) {
+            recovery.step();
+        }
+        state.evaluateIfNeeded(lease.isAwaited());
         core.outbox.saveWhatIsDue(core.nowMs);
         Effect.Persist persist =
                 core.outbox.wantsSave()

@@ -10,6 +10,7 @@ import dev.dunlin.clusterbus.model.Slot;
 ///
 /// Legal transitions: `fail -> ok` after the delays below, `ok -> fail` at once. For a replica there are no delays.
 /// - A restarted primary stays in fail until [EngineConfig#writableDelayMs] has passed: other nodes may have news for it.
+/// - It also stays in fail during its [Recovery].
 /// - One that comes back from a minority stays in fail for a node timeout (0.5 to 5 s), for the same reason.
 ///
 /// The write lease is separate: it stops a primary long before the state does, and does not show in `CLUSTER INFO`.
@@ -19,6 +20,7 @@ final class ClusterState {
 
     private final Core core;
     private ClusterHealth health = ClusterHealth.STARTING;
+    private boolean anyRecovers;
     private long minorityAtMs = Long.MIN_VALUE / 2;
 
     ClusterState(Core core) {
@@ -35,7 +37,7 @@ final class ClusterState {
 
     /// Works the state out again if something changed, and in every step while it is `fail` or clients wait for the lease.
     void evaluateIfNeeded(boolean leaseAwaited) {
-        if (core.stateStale || !health.ok() || leaseAwaited) {
+        if (core.stateStale || !health.ok() || leaseAwaited || anyRecovers) {
             core.stateStale = false;
             evaluate(leaseAwaited);
         }
@@ -64,6 +66,8 @@ final class ClusterState {
         if (primary && !health.ok()) {
             if (core.nowMs - core.startedMs < core.config.writableDelayMs()) {
                 reason = Reason.STARTING;
+            } else if (core.recovering && reason != Reason.MINORITY) {
+                reason = Reason.RECOVERING;
             } else if (reason == Reason.OK && core.nowMs - minorityAtMs < rejoinDelayMs()) {
                 reason = Reason.REJOINING;
             }
@@ -94,13 +98,15 @@ final class ClusterState {
         int pfail = 0;
         int fail = 0;
         int size = 0;
+        anyRecovers = false;
         for (Node node : core.table.nodes()) {
             int slots = node.slotCount();
             if (slots == 0) {
                 continue;
             }
             assigned += slots;
-            if (node.isFailed()) {
+            anyRecovers |= node.recoveringSinceMs != 0;
+            if (node.isFailed() || cannotServe(node)) {
                 fail += slots;
             } else if (node.isSuspected()) {
                 pfail += slots;
@@ -110,6 +116,13 @@ final class ClusterState {
             }
         }
         return new ClusterHealth(Reason.OK, assigned, assigned - pfail - fail, pfail, fail, size);
+    }
+
+    /// {@return whether a primary that has not failed is of no use to clients all the same}
+    private boolean cannotServe(Node node) {
+        return node.has(NodeFlags.NOADDR)
+                || (node.recoveringSinceMs != 0
+                        && core.nowMs - node.recoveringSinceMs > core.config.nodeTimeoutMs());
     }
 
     private void publish(ClusterHealth next) {

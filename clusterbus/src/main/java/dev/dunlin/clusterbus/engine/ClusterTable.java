@@ -301,6 +301,16 @@ final class ClusterTable {
         return primary.slotCount() == 0 && successorOf(primary) != null;
     }
 
+    /// {@return whether `claimant`, which has been replaced or has restarted, is too late to take `slot` from its owner}
+    boolean isLateClaim(Node claimant, int slot) {
+        Node owner = owners[slot];
+        if (owner == null || notClaimed.get(slot)) {
+            return false;
+        }
+        return (claimant.recoveringSinceMs != 0 && !sameShard(owner, claimant) && !owner.isFailed())
+                || isReplaced(claimant);
+    }
+
     /// {@return whether both belong to one shard: by role as we know it, or by announced shard id}
     static boolean sameShard(Node one, Node other) {
         return one.head() == other.head() || one.shardId.equals(other.shardId);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeId;
 import java.util.random.RandomGenerator;
 
@@ -16,6 +17,12 @@ final class Core {
 
     /// Whether the cluster state has to be worked out again at the end of this step.
     boolean stateStale = true;
+
+    /// Whether this is a restarted primary that must not serve yet; see [Recovery].
+    boolean recovering;
+
+    /// Whether it has found a replica with newer data, and has declared itself failed.
+    boolean steppingDown;
 
     Core(ClusterTable table, EngineConfig config, RandomGenerator random, long nowMs) {
         this.table = table;
@@ -33,6 +40,26 @@ final class Core {
     void topologyChanged() {
         stateStale = true;
         outbox.changed();
+    }
+
+    /// {@return how new our data is} Files may be those of a shard that this node has left.
+    DataPosition position() {
+        boolean unusable =
+                switch (status.link()) {
+                    case NO_DATA -> true;
+                    case NEVER_SYNCED ->
+                            status.stamp().equals(HistoryStamp.NONE)
+                                    || status.stamp().isForeignTo(myself().shardId);
+                    case UP, DOWN -> false;
+                };
+        return unusable
+                ? DataPosition.NONE
+                : new DataPosition(status.stamp().epoch(), status.offset());
+    }
+
+    /// {@return the stamp for a history that this primary begins now}
+    HistoryStamp newStamp() {
+        return HistoryStamp.of(myself().shardId, myself().configEpoch);
     }
 
     NodeId randomId() {

@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.PersistedState;
@@ -11,7 +12,7 @@ import dev.dunlin.clusterbus.wire.PublishBody;
 
 /// What the engine asks of the outside world, to be carried out in the order of the list.
 ///
-/// Within one step the order is: [Persist] if there is one, [PromoteSelf], the view, other effects on the data set, links and
+/// Within one step the order is: [Persist] if there is one, [PromoteSelf] or [BeginHistory], the view, other effects on the data set, links and
 /// messages, then deliveries and answers. A view in which this node only loses slots comes before all of these.
 public sealed interface Effect {
     /// Write nodes.conf before any later effect is carried out.
@@ -41,7 +42,11 @@ public sealed interface Effect {
     record ReplicateFrom(NodeId primary, NodeAddress address, boolean fullSync) implements Effect {}
 
     /// Become a primary: stop replicating, keep the data, start a new replication id with the old one as secondary.
-    record PromoteSelf(long configEpoch) implements Effect {}
+    record PromoteSelf(HistoryStamp stamp) implements Effect {}
+
+    /// Stay a primary, and start a new replication id with the old one as secondary. A node that starts as a primary must not change
+    /// its data or feed replicas before this.
+    record BeginHistory(HistoryStamp stamp) implements Effect {}
 
     /// Remove every key (CLUSTER RESET of a replica).
     record EmptyDatabase() implements Effect {}

@@ -60,6 +60,17 @@ final class Epochs {
         }
     }
 
+    /// Takes a new configEpoch, so that a replica that was elected unnoticed loses. Its history must rank below ours as well.
+    void outbidReplicas() {
+        takeAbove(core.table.maxEpoch());
+        core.info(
+                "new epoch taken because a replica does not answer epoch="
+                        + core.myself().configEpoch);
+        if (!core.recovering) {
+            core.outbox.host(new Effect.BeginHistory(core.newStamp()));
+        }
+    }
+
     /// Takes a new configEpoch that is above `epoch` too.
     void takeAbove(long epoch) {
         core.table.raiseCurrentEpoch(epoch);

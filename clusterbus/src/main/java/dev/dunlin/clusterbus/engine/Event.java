@@ -60,7 +60,7 @@ public sealed interface Event {
         }
     }
 
-    /// The data set was loaded and has keys in these slots.
+    /// The data set has keys in these slots, not counting those of whole-slot migrations. Due when the node begins to be a primary.
     record KeysFound(SlotSet slots, long nowMs) implements Event {}
 
     /// Settings were changed at run time.

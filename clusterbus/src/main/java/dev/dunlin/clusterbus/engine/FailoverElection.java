@@ -163,8 +163,8 @@ final class FailoverElection {
         }
         return primary.isFailed()
                 && !core.myself().has(NodeFlags.NO_FAILOVER)
-                && dataIsFresh(primary)
-                && !isJustBack();
+                && core.position().hasHistory()
+                && (primary.nominatedUs || (dataIsFresh(primary) && !isJustBack()));
     }
 
     /// Notes when replication from a failed primary begins again, or for the first time. A replica that slept through a failover
@@ -192,9 +192,7 @@ final class FailoverElection {
     /// {@return whether our data is recent enough to be promoted (`cluster-replica-validity-factor`)}
     private boolean dataIsFresh(Node primary) {
         HostStatus status = core.status;
-        if (status.link() == HostStatus.Link.NO_DATA) {
-            return false;
-        }
+
         int factor = core.config.replicaValidityFactor();
         if (factor == 0) {
             return true;
@@ -233,6 +231,9 @@ final class FailoverElection {
     }
 
     private Standing standing(Node primary) {
+        if (primary.nominatedUs) {
+            return new Standing(0, true);
+        }
         Node myself = core.myself();
         int ahead = 0;
         boolean proven = true;
@@ -240,7 +241,7 @@ final class FailoverElection {
             if (sibling.isMyself() || sibling.has(NodeFlags.NO_FAILOVER | NodeFlags.FAIL)) {
                 continue;
             }
-            if (isAhead(sibling.offset, sibling.id(), core.status.offset(), myself.id())) {
+            if (isAhead(sibling.position(), sibling.id(), core.position(), myself.id())) {
                 ahead++;
             }
             proven &= sibling.offsetReceivedMs >= primary.downSinceMs;
@@ -250,8 +251,8 @@ final class FailoverElection {
 
     /// {@return whether a sibling asks before us: the one with more data does or, with equal data, the one with the smaller
     /// id, so that two never ask at once}
-    static boolean isAhead(long offset, NodeId id, long myOffset, NodeId myId) {
-        return offset > myOffset || (offset == myOffset && id.compareTo(myId) < 0);
+    static boolean isAhead(DataPosition theirs, NodeId id, DataPosition mine, NodeId myId) {
+        return theirs.isAheadOf(mine) || (!mine.isAheadOf(theirs) && id.compareTo(myId) < 0);
     }
 
     /// {@return how many other failed primaries have replicas that ask before us}
@@ -366,7 +367,7 @@ final class FailoverElection {
         }
         // Check the time first: votes that waited in a socket while we were frozen no longer count.
         // Votes that are late because of slow disks do, because their voters still stand by them.
-        boolean inTime = manual || core.nowMs - decidedMs <= core.config.electionTimeoutMs();
+        boolean inTime = core.nowMs - decidedMs <= core.config.electionTimeoutMs();
         if (inTime && votes.size() >= core.table.quorum()) {
             long won = epoch;
             core.info("failover won epoch=" + won + " votes=" + votes.size());

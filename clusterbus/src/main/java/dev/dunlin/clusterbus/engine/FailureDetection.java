@@ -14,7 +14,7 @@ import java.util.List;
 /// Two kinds of evidence lead to PFAIL:
 /// - silence: a ping has no answer for a node timeout, and nothing else came in that time either;
 /// - a dead process: for the length of its lease (a third of a node timeout) it sent nothing and we did not confirm its lease; its side
-///   ended the links, and none is left; and at least two connects in a row were refused, the last one just now. One refused
+///   ended the links, and none is left; and at least two connects in a row were refused, the last one just now, or another node answers at its address. One refused
 ///   connect, or a restart that is quicker than the lease, is not enough. This counts only where haste helps: for a primary whose
 ///   replica is in sync and can take its slots. Any other process has a whole node timeout to come back.
 ///
@@ -52,8 +52,12 @@ final class FailureDetection {
     void tick() {
         pingRandomNode();
         for (Node node : core.table.nodes()) {
-            if (node.has(NodeFlags.MYSELF | NodeFlags.NOADDR | NodeFlags.HANDSHAKE)) {
+            if (node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE)) {
                 continue;
+            }
+            if (node.has(NodeFlags.NOADDR) && node.pingSentMs == 0) {
+                // A ping that cannot be sent counts as unanswered.
+                node.pingSentMs = core.nowMs;
             }
             dropStuckLink(node);
             if (pingIsDue(node)) {
@@ -130,6 +134,9 @@ final class FailureDetection {
         if (!node.linked() || node.pingSentMs != 0) {
             return false;
         }
+        if (node.primary == core.myself() && lease.awaitsAnswerOf(node)) {
+            return true;
+        }
         if (deservesHeartbeat(node) || mayTakeOver(node)) {
             return core.nowMs - node.lastPingMs >= heartbeatIntervalMs();
         }
@@ -139,7 +146,9 @@ final class FailureDetection {
     /// Clients wait while a primary has no lease, so it asks again soon, however long the node timeout is.
     private long heartbeatIntervalMs() {
         long usualMs = core.config.heartbeatIntervalMs();
-        return core.myself().isVoter() && !lease.held() ? Math.min(usualMs, ASK_AGAIN_MS) : usualMs;
+        return core.myself().isVoter() && (core.recovering || !lease.held())
+                ? Math.min(usualMs, ASK_AGAIN_MS)
+                : usualMs;
     }
 
     /// {@return whether to ping `node` more often than others. A primary pings the voters, for its lease, and its own replicas
@@ -149,12 +158,12 @@ final class FailureDetection {
         if (myself.isReplica()) {
             return node == myself.primary;
         }
-        return node.isVoter() || (node.primary == myself && !lease.held());
+        return node.isVoter() || (node.primary == myself && (core.recovering || !lease.held()));
     }
 
     /// {@return whether its primary seems to be dead, so that everybody wants to know how much data it has}
     private static boolean mayTakeOver(Node node) {
-        return node.primary != null && node.primary.refusedConnects > 0;
+        return node.primary != null && node.primary.isGone();
     }
 
     private void suspectIfDue(Node node) {
@@ -184,9 +193,11 @@ final class FailureDetection {
 
     private boolean isDeadProcess(Node node) {
         long leaseMs = core.config.leaseMsOf(node);
-        return node.refusedConnects >= REFUSED_CONNECTS_MIN
-                && core.nowMs - node.lastRefusedMs <= REFUSED_RECENTLY_MS
-                && node.linksEndedByPeer
+        boolean refuses =
+                node.refusedConnects >= REFUSED_CONNECTS_MIN
+                        && core.nowMs - node.lastRefusedMs <= REFUSED_RECENTLY_MS
+                        && node.linksEndedByPeer;
+        return (refuses || node.has(NodeFlags.NOADDR))
                 && !node.linked()
                 && node.inbound == null
                 && core.nowMs - node.dataReceivedMs >= leaseMs
@@ -206,7 +217,7 @@ final class FailureDetection {
             }
             boolean current =
                     replica.isMyself() || replica.offsetReceivedMs >= primary.dataReceivedMs;
-            long offset = replica.isMyself() ? core.status.offset() : replica.offset;
+            long offset = replica.isMyself() ? core.position().offset() : replica.offset;
             if (current && offset >= primary.settledOffset) {
                 return true;
             }

@@ -7,6 +7,7 @@ import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.wire.Gossip;
 import dev.dunlin.clusterbus.wire.GossipEntry;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
+import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
@@ -89,6 +90,7 @@ final class GossipRules {
     /// A server that supports extensions but sends none does not know yet that we understand them. If we took that to mean that
     /// it has no names, every node would forget the names of all others whenever it restarts.
     void extensions(Node sender, Gossip gossip, boolean couldAnnounce) {
+        sender.history = null;
         if (couldAnnounce && gossip.extensions().isEmpty()) {
             return;
         }
@@ -99,6 +101,7 @@ final class GossipRules {
                 case HostnameExt(String name) -> hostname = name;
                 case HumanNodenameExt(String name) -> nodename = name;
                 case ShardIdExt(ShardId shardId) -> adoptShardId(sender, shardId);
+                case HistoryExt history -> sender.history = history;
                 case ForgottenNodeExt forgotten -> forgotten(sender, forgotten);
             }
         }

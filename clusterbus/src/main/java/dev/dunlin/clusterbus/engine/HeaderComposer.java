@@ -33,12 +33,13 @@ final class HeaderComposer {
         int messageFlags =
                 MessageFlags.EXT_DATA
                         | MessageFlags.SHORT_LEASE
-                        | (paused ? MessageFlags.PAUSED : 0);
+                        | (paused ? MessageFlags.PAUSED : 0)
+                        | (core.recovering ? MessageFlags.RECOVERING : 0);
         return new BusHeader(
                 myself.id(),
                 core.table.currentEpoch(),
                 myself.claimEpoch(),
-                core.status.offset(),
+                myself.isReplica() ? core.position().offset() : core.status.offset(),
                 head.slots(),
                 myself.isReplica() && myself.primary != null ? myself.primary.id() : null,
                 core.config.announced().ip(),

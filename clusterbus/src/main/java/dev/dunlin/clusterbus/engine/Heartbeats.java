@@ -3,11 +3,13 @@ package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
+import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.Gossip;
 import dev.dunlin.clusterbus.wire.GossipEntry;
 import dev.dunlin.clusterbus.wire.Meet;
 import dev.dunlin.clusterbus.wire.Ping;
 import dev.dunlin.clusterbus.wire.Pong;
+import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
@@ -63,10 +65,30 @@ final class Heartbeats {
 
     /// Answers a PING or MEET on the link that it came in on.
     ///
-    /// @param asker null when it is not known
     /// @param confirms whether the answer confirms the asker's lease
-    void answer(Link link, @Nullable Node asker, boolean confirms) {
+    void answer(Link link, Node asker, boolean confirms) {
         core.outbox.send(link, new Pong(headers.header(), gossip(asker, !confirms)));
+    }
+
+    /// The same for an asker that is not a member.
+    void answerUnknown(Link link, BusHeader asker, boolean confirms) {
+        Gossip gossip = gossip(null, false);
+        var entries = new ArrayList<>(gossip.entries());
+        if (!confirms) {
+            NodeFlags flags = NodeFlags.of(NodeFlags.PRIMARY | NodeFlags.FAIL);
+            entries.add(
+                    new GossipEntry(
+                            asker.sender(),
+                            0,
+                            0,
+                            asker.ip(),
+                            asker.port(),
+                            asker.secondaryPort(),
+                            asker.busPort(),
+                            flags));
+        }
+        core.outbox.send(
+                link, new Pong(headers.header(), new Gossip(entries, gossip.extensions())));
     }
 
     /// Sends a PONG without having been asked, to tell a node our current view. It does not answer.
@@ -119,7 +141,7 @@ final class Heartbeats {
     }
 
     private boolean isNews(Node node) {
-        if (node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE | NodeFlags.NOADDR | NodeFlags.FAIL)) {
+        if (node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE | NodeFlags.FAIL)) {
             return false;
         }
         return node.isSuspected()
@@ -176,6 +198,12 @@ final class Heartbeats {
         }
         extensions.addAll(blacklist.extensions(core.nowMs));
         extensions.add(new ShardIdExt(myself.shardId));
+        // Redis logs a warning for each extension that it does not know.
+        if (myself.isReplica() && receiver.shortLease && receiver.head() == myself.head()) {
+            extensions.add(
+                    new HistoryExt(
+                            core.position().epoch(), core.status.link() == HostStatus.Link.UP));
+        }
         return extensions;
     }
 }

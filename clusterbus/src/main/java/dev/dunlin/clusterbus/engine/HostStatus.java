@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -12,10 +13,16 @@ import org.jspecify.annotations.Nullable;
 /// @param link state of the replication link
 /// @param sinceMs time of the last byte from the primary when the link is up, of its loss when it is down
 /// @param movingSlots whether a replica's data set says that its primary is moving whole slots
+/// @param stamp of the history that `offset` belongs to
 public record HostStatus(
-        long offset, @Nullable NodeId primary, Link link, long sinceMs, boolean movingSlots) {
+        long offset,
+        @Nullable NodeId primary,
+        Link link,
+        long sinceMs,
+        boolean movingSlots,
+        HistoryStamp stamp) {
     public HostStatus(long offset, @Nullable NodeId primary, Link link, long sinceMs) {
-        this(offset, primary, link, sinceMs, false);
+        this(offset, primary, link, sinceMs, false, HistoryStamp.UNKNOWN);
     }
 
     /// State of a replication link.
@@ -30,6 +37,15 @@ public record HostStatus(
 
     /// {@return the status of a primary that has produced `offset` bytes}
     public static HostStatus primary(long offset) {
-        return new HostStatus(offset, null, Link.NEVER_SYNCED, 0);
+        return primary(offset, HistoryStamp.UNKNOWN);
+    }
+
+    /// {@return the same in a history with this stamp} It is also the status of a node that has loaded its files and has no role yet.
+    public static HostStatus primary(long offset, HistoryStamp stamp) {
+        return new HostStatus(offset, null, Link.NEVER_SYNCED, 0, false, stamp);
+    }
+
+    HostStatus withOffset(long newOffset) {
+        return new HostStatus(newOffset, primary, link, sinceMs, movingSlots, stamp);
     }
 }

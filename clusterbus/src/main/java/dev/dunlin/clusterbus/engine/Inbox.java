@@ -3,7 +3,6 @@ package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.Fail;
@@ -130,7 +129,7 @@ final class Inbox {
         }
         switch (message) {
             case BusMessage.Heartbeat heartbeat -> heartbeat(link, sender, heartbeat);
-            case Fail fail -> failed(sender, fail.failed());
+            case Fail fail -> failed(sender, fail);
             case Publish publish -> deliver(sender, new Effect.Deliver(false, publish.body()));
             case PublishShard publish -> deliver(sender, new Effect.Deliver(true, publish.body()));
             case FailoverAuthRequest _ -> {
@@ -209,17 +208,35 @@ final class Inbox {
             core.outbox.saveAndSync();
         }
         sender.heardOffset(header.offset(), core.nowMs);
+        recovering(sender, header.messageFlags().has(MessageFlags.RECOVERING));
         sender.paused = header.messageFlags().isPaused();
         if (sender.paused) {
             manualFailover.pausedHeader(sender, header.offset());
         }
     }
 
-    private void failed(@Nullable Node sender, NodeId failed) {
-        Node node = core.table.find(failed);
-        if (sender != null && node != null && !node.inHandshake()) {
-            failures.failReceived(node, sender);
+    private void recovering(Node sender, boolean recovering) {
+        if (recovering) {
+            manualFailover.primaryRestarted(sender);
         }
+        if (recovering != (sender.recoveringSinceMs != 0)) {
+            sender.recoveringSinceMs = recovering ? core.nowMs : 0;
+            sender.nominatedUs = false;
+            core.topologyChanged();
+        }
+    }
+
+    private void failed(@Nullable Node sender, Fail message) {
+        Node node = core.table.find(message.failed());
+        if (sender == null || node == null || node.inHandshake()) {
+            return;
+        }
+        if (node == sender) {
+            // A restarted primary steps down; see Recovery.
+            node.leaseReleased = true;
+            node.nominatedUs = message.header().messageFlags().isForceAck();
+        }
+        failures.failReceived(node, sender);
     }
 
     private void deliver(@Nullable Node sender, Effect.Deliver delivery) {
@@ -246,9 +263,10 @@ final class Inbox {
         if (sender != null) {
             apply(link, sender, message);
         }
-        if (asks) {
-            boolean confirms = sender == null || grants.grant(sender, header);
-            heartbeats.answer(link, sender, confirms);
+        if (asks && sender != null) {
+            heartbeats.answer(link, sender, grants.grant(sender, header));
+        } else if (asks) {
+            heartbeats.answerUnknown(link, header, grants.grantsUnknown(header));
         }
     }
 
@@ -288,6 +306,7 @@ final class Inbox {
 
     /// An answer on our own link: the node is alive, and may have confirmed our lease.
     private void pong(Link link, Node sender, boolean holdsUsFailed, BusHeader header) {
+        sender.answeredMs = core.nowMs;
         sender.pongReceivedMs = core.nowMs;
         sender.dataReceivedMs = core.nowMs;
         sender.pingSentMs = 0;

@@ -25,15 +25,27 @@ final class LeaseGrants {
                         && !claimsWhatOthersOwn(asker, header);
         if (confirmed && header.isPrimary()) {
             asker.lastConfirmedMs = core.nowMs;
+            asker.leaseReleased = false;
         }
         return confirmed;
+    }
+
+    /// {@return whether our answer confirms the lease of a node that is not a member} It may be a primary that was replaced and forgotten.
+    boolean grantsUnknown(BusHeader header) {
+        SlotSet slots = header.isPrimary() ? header.slots() : SlotSet.EMPTY;
+        for (int slot = slots.next(0); slot >= 0; slot = slots.next(slot + 1)) {
+            if (core.table.owner(slot) != null) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// {@return whether we must not vote for a replacement of `primary` yet}
     boolean promisedTo(Node primary) {
         // Promises from before a restart are forgotten, so assume the worst.
         long promisedMs = Math.max(primary.lastConfirmedMs, core.startedMs);
-        return core.nowMs < promisedMs + core.config.leaseMsOf(primary);
+        return !primary.leaseReleased && core.nowMs < promisedMs + core.config.leaseMsOf(primary);
     }
 
     private boolean claimsWhatOthersOwn(Node asker, BusHeader header) {
@@ -46,6 +58,9 @@ final class LeaseGrants {
         SlotSet others = header.slots().minus(asker.slots());
         for (int slot = others.next(0); slot >= 0; slot = others.next(slot + 1)) {
             Node owner = core.table.owner(slot);
+            if (core.table.isLateClaim(asker, slot)) {
+                return true;
+            }
             if (owner != null
                     && (owner != core.myself() || core.mayBeReplaced(owner))
                     && !core.table.isUnclaimed(slot)

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// Replica: `idle -> asked (MFSTART) -> caught up -> idle`, where caught up means that the replica has processed everything up
 /// to exactly the offset at which the primary paused; FORCE goes from idle to caught up. Primary: `idle -> pausing -> paused
 /// -> idle`; it says PAUSED only when the data loop has reported the offset at which writes stopped. Either side gives up after
-/// [EngineConfig#manualFailoverTimeoutMs], the replica first, since it started first.
+/// [EngineConfig#manualFailoverTimeoutMs], the replica first, since it started first. The deadline is checked in every step.
+/// The replica may have won at the last moment, so a primary that gives up has its lease confirmed again.
 final class ManualFailover {
     private static final long NO_OFFSET = -1;
 
@@ -24,6 +25,7 @@ final class ManualFailover {
     private final Core core;
     private final Heartbeats heartbeats;
     private final HeaderComposer headers;
+    private final WriteLease lease;
     private Phase phase = Phase.IDLE;
     private long endMs;
     private long pausedOffset = NO_OFFSET;
@@ -31,8 +33,12 @@ final class ManualFailover {
     private @Nullable LinkId askedOn;
     private long writesPausedUntilMs;
 
-    ManualFailover(Core core, Heartbeats heartbeats, HeaderComposer headers) {
+    /// currentEpoch when this primary paused.
+    private long pausedInEpoch;
+
+    ManualFailover(Core core, Heartbeats heartbeats, HeaderComposer headers, WriteLease lease) {
         this.core = core;
+        this.lease = lease;
         this.heartbeats = heartbeats;
         this.headers = headers;
     }
@@ -62,10 +68,15 @@ final class ManualFailover {
 
     /// MFSTART at the primary.
     void requested(Node from, Link link, Links links) {
-        if (from.primary != core.myself()) {
+        if (from.primary != core.myself() || core.recovering) {
             return;
         }
-        begin(Phase.PAUSING);
+        // A replica that asked earlier may still win, so no write may come between two pauses.
+        if (!pausesWrites()) {
+            pausedInEpoch = core.table.currentEpoch();
+        }
+        phase = Phase.PAUSING;
+        endMs = core.nowMs + core.config.manualFailoverTimeoutMs();
         replica = from;
         askedOn = links.find(link.id) == null ? null : link.id;
         writesPausedUntilMs = core.nowMs + 2 * core.config.manualFailoverTimeoutMs();
@@ -102,12 +113,33 @@ final class ManualFailover {
         }
     }
 
-    void tick() {
-        if (phase != Phase.IDLE && core.nowMs >= endMs) {
-            core.warn("manual failover timed out");
+    /// `sender` has restarted. If it is our primary, it does not know that it has promised to pause.
+    void primaryRestarted(Node sender) {
+        if (sender == core.myself().primary && pausedOffset != NO_OFFSET) {
+            core.warn("manual failover ended because the primary has restarted");
             reset();
+        }
+    }
+
+    /// Call this first in every step: the process may have been frozen past the deadline.
+    void checkDeadline() {
+        if (phase == Phase.IDLE || core.nowMs < endMs) {
             return;
         }
+        core.warn("manual failover timed out");
+        boolean paused = pausesWrites();
+        reset();
+        if (paused) {
+            lease.doubt(pausedInEpoch);
+            heartbeats.pingVoters();
+        }
+    }
+
+    private boolean pausesWrites() {
+        return phase == Phase.PAUSING || phase == Phase.PAUSED;
+    }
+
+    void tick() {
         checkCaughtUp();
         // The replica has to learn the offset even if a message got lost.
         if (phase == Phase.PAUSED && replica != null && replica.pingSentMs == 0) {
@@ -119,6 +151,7 @@ final class ManualFailover {
     void checkCaughtUp() {
         if (phase == Phase.ASKED
                 && pausedOffset != NO_OFFSET
+                && core.status.link() == HostStatus.Link.UP
                 && core.status.offset() == pausedOffset) {
             phase = Phase.CAUGHT_UP;
             core.info("manual failover caught up offset=" + pausedOffset);
@@ -127,7 +160,7 @@ final class ManualFailover {
 
     /// Ends whatever is in progress: on success, on timeout, on any change of role.
     void reset() {
-        if (phase == Phase.PAUSING || phase == Phase.PAUSED) {
+        if (pausesWrites()) {
             core.outbox.host(new Effect.ResumeWrites());
         }
         phase = Phase.IDLE;

@@ -138,6 +138,7 @@ final class Membership {
         node.set(NodeFlags.NOADDR);
         node.address = node.address.withIp("");
         core.outbox.save();
+        core.topologyChanged();
     }
 
     /// The name that `node` announces in place of an address resolves to `ip`.
@@ -241,6 +242,7 @@ final class Membership {
         links.dropOutbound(node);
         followPrimary(node);
         core.outbox.save();
+        core.topologyChanged();
         return true;
     }
 

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +65,21 @@ final class Node implements Comparable<Node> {
     long offset;
 
     long offsetReceivedMs;
+
+    /// What its last heartbeat said about that offset; null unless it is a Dunlin replica of our shard.
+    @Nullable HistoryExt history;
+
+    /// When it last answered a ping of ours, 0 if it has not since we started.
+    long answeredMs;
+
+    /// Since when its headers say that it has restarted and does not serve yet, 0 if they do not.
+    long recoveringSinceMs;
+
+    /// Whether it has declared itself failed since we last confirmed its lease.
+    boolean leaseReleased;
+
+    /// Whether it is our primary and has named us as the replica with the newest data.
+    boolean nominatedUs;
 
     /// The offset of a message that came at least [#SETTLED_MS] before the last one. A replica that is in sync has this much.
     long settledOffset;
@@ -259,6 +276,16 @@ final class Node implements Comparable<Node> {
             laterOffset = newOffset;
             laterMs = nowMs;
         }
+    }
+
+    DataPosition position() {
+        return new DataPosition(
+                history == null ? HistoryStamp.UNKNOWN.epoch() : history.epoch(), offset);
+    }
+
+    /// {@return whether its process is known to be gone: nothing listens at its address, or another node does}
+    boolean isGone() {
+        return refusedConnects > 0 || has(NodeFlags.NOADDR);
     }
 
     /// Forgets our vote for a replica of this primary, because it can no longer matter.

@@ -168,7 +168,7 @@ final class Outbox {
         // resumes held writes, follows another node or drops keys, or it would acknowledge writes
         // that its successor never gets.
         for (Effect effect : host) {
-            if (effect instanceof Effect.PromoteSelf) {
+            if (readiesData(effect)) {
                 effects.add(effect);
             }
         }
@@ -176,7 +176,7 @@ final class Outbox {
             effects.add(view);
         }
         for (Effect effect : host) {
-            if (!(effect instanceof Effect.PromoteSelf)) {
+            if (!readiesData(effect)) {
                 effects.add(effect);
             }
         }
@@ -189,6 +189,10 @@ final class Outbox {
         sync = false;
         viewStale = false;
         return effects;
+    }
+
+    private static boolean readiesData(Effect effect) {
+        return effect instanceof Effect.PromoteSelf || effect instanceof Effect.BeginHistory;
     }
 
     private static int typeOf(BusMessage message) {

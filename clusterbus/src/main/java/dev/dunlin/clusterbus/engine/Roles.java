@@ -35,7 +35,7 @@ final class Roles {
         if (failed != null) {
             failed.slots().forEach(slot -> core.table.bind(slot, myself));
         }
-        core.outbox.host(new Effect.PromoteSelf(myself.configEpoch));
+        core.outbox.host(new Effect.PromoteSelf(core.newStamp()));
         core.outbox.saveAndSync();
         core.topologyChanged();
         manualFailover.reset();
@@ -110,7 +110,12 @@ final class Roles {
         if (primary != null && primary != sender && sender.primary != primary) {
             core.table.setPrimary(sender, primary);
             sender.shardId = primary.shardId;
-            core.outbox.save();
+            if (primary.isMyself()) {
+                // After a power cut we must know which nodes may have newer data.
+                core.outbox.saveAndSync();
+            } else {
+                core.outbox.save();
+            }
             core.topologyChanged();
         }
         followGrandPrimary();

@@ -108,6 +108,8 @@ final class SlotCommands {
             return CommandResult.error("Target node is not a master");
         }
         core.table.importing.put(command.slot(), source);
+        // Without this mark, a restart would delete the keys that are about to arrive.
+        core.outbox.saveAndSync();
         return changed();
     }
 

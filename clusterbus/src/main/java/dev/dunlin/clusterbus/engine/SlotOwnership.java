@@ -2,7 +2,6 @@
 package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.Update;
@@ -16,16 +15,25 @@ import org.jspecify.annotations.Nullable;
 /// stops claiming stays bound to it, so that clients are redirected somewhere, but any other node can claim it.
 ///
 /// A primary that has been replaced wins only slots that nobody claims. It may have taken others just before it died, without telling anybody;
-/// with them it would stay a primary, and its shard would be split in two (ADR 21).
+/// with them it would stay a primary, and its shard would be split in two (ADR 21). The same holds for one that has restarted,
+/// because its replica may be elected at any moment.
 final class SlotOwnership {
     private final Core core;
     private final HeaderComposer headers;
     private final Roles roles;
     private final Epochs epochs;
     private final WriteLease lease;
+    private final StrayKeys strayKeys;
 
-    SlotOwnership(Core core, HeaderComposer headers, Roles roles, Epochs epochs, WriteLease lease) {
+    SlotOwnership(
+            Core core,
+            HeaderComposer headers,
+            Roles roles,
+            Epochs epochs,
+            WriteLease lease,
+            StrayKeys strayKeys) {
         this.core = core;
+        this.strayKeys = strayKeys;
         this.headers = headers;
         this.roles = roles;
         this.epochs = epochs;
@@ -61,15 +69,13 @@ final class SlotOwnership {
         if (!differs && !table.hasUnclaimed() && !wasReplica) {
             return;
         }
-        Node myself = core.myself();
-        Node head = myself.head();
-        var dirty = SlotSet.builder();
-        int lostByHead = 0;
+        Node head = core.myself().head();
+        var lostByHead = SlotSet.builder();
         boolean rebound = false;
         table.confirmClaims(claimant, slots);
         SlotSet others = slots.minus(claimant.slots());
-        if (!others.isEmpty() && table.isReplaced(claimant)) {
-            others = leftToReplaced(others, epoch);
+        if (!others.isEmpty() && (table.isReplaced(claimant) || claimant.recoveringSinceMs != 0)) {
+            others = withoutLateClaims(claimant, others, epoch);
         }
         for (int slot = others.next(0); slot >= 0; slot = others.next(slot + 1)) {
             Node owner = table.owner(slot);
@@ -77,11 +83,8 @@ final class SlotOwnership {
             switch (decide(owner == claimant, table.isUnclaimed(slot), ownerEpoch, epoch)) {
                 case CONFIRMED, REFUSED -> {}
                 case WON -> {
-                    if (owner == myself) {
-                        dirty.add(slot);
-                    }
                     if (owner == head) {
-                        lostByHead++;
+                        lostByHead.add(slot);
                     }
                     openSlotLost(slot, claimant);
                     table.bind(slot, claimant);
@@ -91,7 +94,7 @@ final class SlotOwnership {
         }
         SlotSet relinquished = claimant.slots().minus(slots);
         relinquished.forEach(slot -> table.setClaimed(slot, false));
-        openSlotsNotClaimed(claimant, slots);
+        followTargetFailover(claimant, slots);
         if (rebound) {
             // A new epoch is synced where it is learned. Slots that move one by one under
             // the same epoch are saved as by SETSLOT, which does not wait for the device.
@@ -102,24 +105,28 @@ final class SlotOwnership {
             }
             core.topologyChanged();
         }
-        afterwards(claimant, epoch, head, lostByHead, dirty.build());
+        afterwards(claimant, epoch, head, lostByHead.build());
     }
 
-    /// {@return those of `slots` that a replaced primary may still win under `epoch`}
+    /// {@return those of `slots` that a replaced or restarted primary may still win under `epoch`}
     ///
     /// We keep our own under a newer epoch, which tells it so. Without a lease we may not, and give way: the majority may have accepted its claim.
-    private SlotSet leftToReplaced(SlotSet slots, long epoch) {
+    private SlotSet withoutLateClaims(Node claimant, SlotSet slots, long epoch) {
         Node myself = core.myself();
-        if (epoch > myself.configEpoch && slots.intersects(myself.slots()) && lease.held()) {
-            core.warn("claim of a replaced primary outbid epoch=" + epoch);
+        var left = SlotSet.builder();
+        boolean mine = false;
+        for (int slot = slots.next(0); slot >= 0; slot = slots.next(slot + 1)) {
+            boolean late = core.table.isLateClaim(claimant, slot);
+            if (!late || core.table.owner(slot) == myself) {
+                left.add(slot);
+                // The keys of a migrating slot are with the claimant already.
+                mine |= late && !core.table.migrating.containsKey(slot);
+            }
+        }
+        if (mine && epoch > myself.configEpoch && lease.held()) {
+            core.warn("claim of a replaced or restarted primary outbid epoch=" + epoch);
             epochs.takeAbove(epoch);
         }
-        var left = SlotSet.builder();
-        slots.forEach(slot -> {
-            if (core.table.isUnclaimed(slot) || core.table.owner(slot) == myself) {
-                left.add(slot);
-            }
-        });
         return left.build();
     }
 
@@ -140,7 +147,7 @@ final class SlotOwnership {
         }
     }
 
-    private void openSlotsNotClaimed(Node claimant, SlotSet claimed) {
+    private void followTargetFailover(Node claimant, SlotSet claimed) {
         ClusterTable table = core.table;
         for (Map.Entry<Integer, Node> open : List.copyOf(table.migrating.entrySet())) {
             Node target = open.getValue();
@@ -152,34 +159,18 @@ final class SlotOwnership {
                 core.outbox.save();
             }
         }
-        for (Map.Entry<Integer, Node> open : List.copyOf(table.importing.entrySet())) {
-            int slot = open.getKey();
-            if (open.getValue() == claimant
-                    && core.myself().isPrimary()
-                    && !claimed.contains(slot)) {
-                table.importing.remove(slot);
-                // The source gave the slot up, and the SETSLOT that should have told us was lost.
-                if (table.owner(slot) == claimant) {
-                    table.bind(slot, core.myself());
-                    epochs.bump();
-                    core.info("slot taken over slot=" + slot + " from=" + claimant.id());
-                }
-                core.outbox.saveAndSync();
-                core.topologyChanged();
-            }
-        }
     }
 
-    private void afterwards(Node claimant, long epoch, Node head, int lostByHead, SlotSet dirty) {
+    private void afterwards(Node claimant, long epoch, Node head, SlotSet lost) {
         Node myself = core.myself();
         boolean sameShard = ClusterTable.sameShard(claimant, myself);
         boolean followWinner =
-                lostByHead > 0
+                !lost.isEmpty()
                         && head.slotCount() == 0
                         && (core.config.allowReplicaMigration() || sameShard);
         // Of two empty primaries of one shard, the one with the older epoch follows the other.
         boolean followNewer =
-                lostByHead == 0
+                lost.isEmpty()
                         && claimant != head
                         && head.slotCount() == 0
                         && claimant.slotCount() == 0
@@ -188,7 +179,7 @@ final class SlotOwnership {
         // One that was away may hear of its successor first, and only then that its other slots
         // had moved to another shard.
         Node successor =
-                lostByHead > 0 && head.slotCount() == 0 && !sameShard
+                !lost.isEmpty() && head.slotCount() == 0 && !sameShard
                         ? core.table.successorOf(head)
                         : null;
         if (successor != null) {
@@ -198,8 +189,10 @@ final class SlotOwnership {
             if (myself.primary != claimant) {
                 roles.replicate(claimant);
             }
-        } else if (!dirty.isEmpty() && myself.isPrimary()) {
-            core.outbox.host(new Effect.DropSlotKeys(dirty));
+        } else if (!lost.isEmpty() && head == myself && myself.isPrimary()) {
+            core.outbox.host(new Effect.DropSlotKeys(lost));
+        } else if (!lost.isEmpty()) {
+            strayKeys.lostByPrimary(lost);
         }
     }
 
@@ -242,7 +235,13 @@ final class SlotOwnership {
     /// Another node tells us which slots `subject` owns. We ignore it if that is this node.
     void updateReceived(NodeId subject, long epoch, SlotSet slots) {
         Node node = core.table.find(subject);
-        if (node == null || node.isMyself() || node.inHandshake() || node.configEpoch >= epoch) {
+        if (node == null || node.isMyself() || node.inHandshake()) {
+            return;
+        }
+        // We may have learned the epoch from one of its replicas, without the slots.
+        boolean slotsUnknown =
+                node.configEpoch == epoch && node.isPrimary() && node.slotCount() == 0;
+        if (node.configEpoch >= epoch && !slotsUnknown) {
             return;
         }
         boolean wasReplica = node.isReplica();
@@ -253,32 +252,5 @@ final class SlotOwnership {
         node.touch();
         core.outbox.saveAndSync();
         claimed(node, epoch, slots, wasReplica);
-    }
-
-    /// Our data set has keys in `found`: slots that nobody owns become ours, and keys in slots of other nodes are deleted.
-    void keysFound(SlotSet found) {
-        Node myself = core.myself();
-        if (!myself.isPrimary()) {
-            return;
-        }
-        var foreign = SlotSet.builder();
-        for (int slot = 0; slot < Slot.COUNT; slot++) {
-            if (!found.contains(slot) || core.table.importing.containsKey(slot)) {
-                continue;
-            }
-            Node owner = core.table.owner(slot);
-            if (owner == null) {
-                core.table.bind(slot, myself);
-                core.outbox.save();
-                core.topologyChanged();
-            } else if (owner != myself) {
-                foreign.add(slot);
-            }
-        }
-        SlotSet dropped = foreign.build();
-        if (!dropped.isEmpty()) {
-            core.warn("keys of foreign slots dropped slots=" + dropped);
-            core.outbox.host(new Effect.DropSlotKeys(dropped));
-        }
     }
 }

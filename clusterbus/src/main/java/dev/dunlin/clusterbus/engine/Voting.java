@@ -35,6 +35,13 @@ final class Voting {
         Node primary = candidate.isReplica() ? candidate.primary : null;
         boolean forced = header.messageFlags().isForceAck();
         Node newerOwner = ownership.newerOwner(header.slots(), null, header.configEpoch());
+        if (primary != null
+                && header.slots().isEmpty()
+                && !core.table.claimedSlots(primary).isEmpty()) {
+            // It follows a new primary whose claim it has not heard. It would leave its shard with
+            // stale keys and no slots.
+            newerOwner = primary;
+        }
         var ballot =
                 new Ballot(
                         candidate.id(),
@@ -86,7 +93,8 @@ final class Voting {
     private Incumbent incumbent(Node primary) {
         // Our own lease does not stand in the way: voting for our replacement ends it.
         boolean promised = !primary.isMyself() && grants.promisedTo(primary);
-        return new Incumbent(primary.isFailed(), promised, primary.votedAtMs, primary.votedFor);
+        boolean failed = primary.isMyself() ? core.steppingDown : primary.isFailed();
+        return new Incumbent(failed, promised, primary.votedAtMs, primary.votedFor);
     }
 
     private void grant(Node candidate, Node primary, long epoch, boolean forced) {

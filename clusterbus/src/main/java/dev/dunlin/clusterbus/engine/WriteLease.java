@@ -17,7 +17,9 @@ import java.util.List;
 /// Legal transitions: `lapsed -> held` with enough confirmations, `held -> held` with each further one, `held -> lapsed` by time
 /// alone, by a freeze, or by voting for our own replacement. After a lapse, an answer with a later epoch than the last one we
 /// served under is held back until it is clear that the epoch was not for our slots: when each replica that we had has confirmed that
-/// it still follows us, or after a node timeout of contact with the majority, in which news would have come.
+/// it still follows us, or after some time of contact with the majority, in which news would have come. A replica that stays silent
+/// may have won and told nobody. So we take a newer epoch then, or its old data would replace ours when it returns. After a restart
+/// every epoch counts as unexplained.
 ///
 /// A primary has an unlimited lease when no other primary has slots, as in a cluster that is just being set up. Two primaries
 /// need each other, as in Redis, where the loss of either makes the cluster fail. A primary without a replica cannot be replaced, so its
@@ -25,6 +27,12 @@ import java.util.List;
 /// is so only for pings that were sent without a replica: one that has left may have been elected, and we may be the last to hear of it.
 final class WriteLease {
     private static final long NEVER = Long.MAX_VALUE;
+
+    /// An epoch before all others.
+    static final long NO_EPOCH = -1;
+
+    /// How long news may take if the majority consists of Dunlin nodes, which confirm nothing while their votes can still win.
+    private static final long NEWS_MS_MAX = 1000;
 
     private final Core core;
 
@@ -40,19 +48,21 @@ final class WriteLease {
     /// Since when a majority answers, but with epochs we cannot explain; 0 when it does not.
     private long contactSinceMs;
 
-    private long lapsedAtMs;
-
-    /// Our replicas at that time. One that has left since may have taken our place.
+    /// Our replicas when the lease lapsed. One that has left since may have taken our place.
     private List<Node> replicasAtLapse;
 
     /// Since when we have had no replica, [#NEVER] while we have one.
     private long aloneSinceMs = NEVER;
 
+    /// Whether a replica may have been elected since the lease was last held under our configEpoch.
+    private boolean mayBeReplaced = true;
+
+    private boolean newEpochDue;
+
     WriteLease(Core core) {
         this.core = core;
         this.replicasAtLapse = List.copyOf(core.myself().replicas);
-        this.epochServed = core.table.currentEpoch();
-        this.lapsedAtMs = core.nowMs;
+        this.epochServed = replicasAtLapse.isEmpty() ? core.table.currentEpoch() : NO_EPOCH;
     }
 
     WriteLeaseView view() {
@@ -84,13 +94,34 @@ final class WriteLease {
         settle();
     }
 
+    /// Ends the lease, because a replica may have been elected in any epoch after `epoch`.
+    void doubt(long epoch) {
+        epochServed = Math.min(epochServed, epoch);
+        mayBeReplaced = true;
+        contactSinceMs = 0;
+        restart();
+    }
+
+    /// {@return whether we must take a new configEpoch before we serve, because a silent replica may have been elected}
+    boolean needsNewEpoch() {
+        return newEpochDue;
+    }
+
+    /// {@return whether the lease waits for `replica` to answer a ping that has not been sent yet}
+    boolean awaitsAnswerOf(Node replica) {
+        return !held && replica.lastPingMs < contactSinceMs;
+    }
+
     /// We have just become a primary, or taken a new configEpoch. Only answers to pings sent from now on count, because voters
     /// get our new claims before these pings.
     void underNewEpoch() {
         countFromNow();
         epochServed = core.table.currentEpoch();
-        lapsedAtMs = 0;
+
         replicasAtLapse = List.of();
+        mayBeReplaced = false;
+        newEpochDue = false;
+        contactSinceMs = 0;
         held = false;
         settle();
     }
@@ -108,7 +139,7 @@ final class WriteLease {
     private void lapse() {
         if (held) {
             held = false;
-            lapsedAtMs = core.nowMs;
+            mayBeReplaced = true;
             replicasAtLapse = List.copyOf(core.myself().replicas);
             contactSinceMs = 0;
         }
@@ -190,7 +221,8 @@ final class WriteLease {
     /// Counts answers that were held back as soon as the epochs in them are explained.
     private void resolve(int others, int needed) {
         long answeredMs = nthNewest(others, needed, true);
-        boolean contact = answeredMs + core.config.leaseMs() > core.nowMs;
+        boolean contact =
+                answeredMs >= notBeforeMs && answeredMs + core.config.leaseMs() > core.nowMs;
         if (!contact) {
             contactSinceMs = 0;
             return;
@@ -198,17 +230,39 @@ final class WriteLease {
         if (contactSinceMs == 0) {
             contactSinceMs = core.nowMs;
         }
-        if (replicasStillFollow() || core.nowMs - contactSinceMs >= core.config.nodeTimeoutMs()) {
-            for (Node node : core.table.nodes()) {
-                if (node.isVoter()) {
-                    node.confirmedSentMs = Math.max(node.confirmedSentMs, node.answeredSentMs);
-                }
+        if (!replicasStillFollow()) {
+            boolean reliable = dunlinAnswers() >= needed;
+            long timeoutMs = core.config.nodeTimeoutMs();
+            if (core.nowMs - contactSinceMs
+                    < (reliable ? Math.min(timeoutMs, NEWS_MS_MAX) : timeoutMs)) {
+                return;
             }
-            epochServed = core.table.currentEpoch();
+            // Other servers answer a primary that has been replaced like any other.
+            newEpochDue = reliable && mayBeReplaced && core.myself().isVoter();
         }
+        for (Node node : core.table.nodes()) {
+            if (node.isVoter()) {
+                node.confirmedSentMs = Math.max(node.confirmedSentMs, node.answeredSentMs);
+            }
+        }
+        epochServed = core.table.currentEpoch();
     }
 
-    /// {@return whether all our replicas have answered since the lapse, and none has left. Only one of them can have been elected in
+    /// {@return how many voters that are Dunlin nodes have answered lately without saying that we have failed}
+    private int dunlinAnswers() {
+        int count = 0;
+        for (Node node : core.table.nodes()) {
+            if (node.isVoter()
+                    && node.shortLease
+                    && node.answeredSentMs >= notBeforeMs
+                    && node.answeredSentMs + core.config.leaseMs() > core.nowMs) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    /// {@return whether all our replicas have answered since the majority has, and none has left. Only one of them can have been elected in
     /// our place, and it would no longer be among them}
     private boolean replicasStillFollow() {
         for (Node replica : replicasAtLapse) {
@@ -217,7 +271,7 @@ final class WriteLease {
             }
         }
         for (Node replica : core.myself().replicas) {
-            if (replica.answeredSentMs < Math.max(lapsedAtMs, notBeforeMs)) {
+            if (replica.answeredSentMs < contactSinceMs) {
                 return false;
             }
         }

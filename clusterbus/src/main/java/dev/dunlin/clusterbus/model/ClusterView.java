@@ -64,4 +64,16 @@ public record ClusterView(
         NodeId primary = me().primary();
         return primary == null ? null : nodes.get(primary);
     }
+
+    /// {@return how many replicas of this node have not failed} Each of them may be elected in its place, so each must have the keys
+    /// of a slot before this node takes that slot from another shard.
+    public int electableReplicas() {
+        int count = 0;
+        for (NodeView node : nodes.values()) {
+            if (myself.equals(node.primary()) && !node.flags().isFailed()) {
+                count++;
+            }
+        }
+        return count;
+    }
 }

@@ -12,6 +12,7 @@ import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
+import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
@@ -26,6 +27,11 @@ final class ExtensionCodec {
     private static final int HUMAN_NODENAME = 1;
     private static final int FORGOTTEN_NODE = 2;
     private static final int SHARD_ID = 3;
+
+    /// Dunlin's own, far from the types of Redis and Valkey.
+    private static final int HISTORY = 0xd001;
+
+    private static final int HISTORY_BYTES = EXTENSION_HEADER_BYTES + 2 * Long.BYTES;
 
     private static final int FORGOTTEN_NODE_BYTES = EXTENSION_HEADER_BYTES + ID_BYTES + Long.BYTES;
     private static final int SHARD_ID_BYTES = EXTENSION_HEADER_BYTES + ID_BYTES;
@@ -49,6 +55,11 @@ final class ExtensionCodec {
             case ShardIdExt(ShardId shardId) -> {
                 writeType(out, SHARD_ID);
                 out.writeBytes(shardId.toBytes());
+            }
+            case HistoryExt(long epoch, boolean linkUp) -> {
+                writeType(out, HISTORY);
+                out.writeLong(epoch);
+                out.writeBoolean(linkUp);
             }
         }
         out.writeZero(-(out.writerIndex() - start) & (EXTENSION_ALIGNMENT - 1));
@@ -84,7 +95,7 @@ final class ExtensionCodec {
                 throw new Malformed(DecodeFailure.BAD_EXTENSION);
             }
             int type = frame.getUnsignedShort(at + EXTENSION_TYPE_AT);
-            if (type <= SHARD_ID) {
+            if (type <= SHARD_ID || type == HISTORY) {
                 PingExtension extension = readKnown(frame, at, (int) length, type);
                 if (extension == null) {
                     ignored++;
@@ -108,6 +119,11 @@ final class ExtensionCodec {
             case HUMAN_NODENAME -> humanNodename(Fields.paddedText(frame, payload, payloadBytes));
             case FORGOTTEN_NODE ->
                     length == FORGOTTEN_NODE_BYTES ? forgottenNode(frame, payload) : null;
+            case HISTORY ->
+                    length >= HISTORY_BYTES
+                            ? new HistoryExt(
+                                    frame.getLong(payload), frame.getBoolean(payload + Long.BYTES))
+                            : null;
             default -> length == SHARD_ID_BYTES ? shardId(frame, payload) : null;
         };
     }

@@ -6,11 +6,14 @@ public record MessageFlags(int bits) {
     /// The sending primary has paused writes for a manual failover; its offset stands still.
     public static final int PAUSED = 1;
 
-    /// Vote even though the primary is up.
+    /// In a vote request: vote even though the primary is up. In a FAIL message of a primary about itself: the receiver is to replace it.
     public static final int FORCE_ACK = 1 << 1;
 
     /// The sender understands extensions, and may have attached some.
     public static final int EXT_DATA = 1 << 2;
+
+    /// The sender is a primary that has restarted and does not serve yet. Only Dunlin sets this bit.
+    public static final int RECOVERING = 1 << 6;
 
     /// The sender's lease is the short one. Only Dunlin sets this bit; other servers ignore it.
     public static final int SHORT_LEASE = 1 << 7;
@@ -19,7 +22,7 @@ public record MessageFlags(int bits) {
 
     /// Keeps only the bits that are defined here.
     public MessageFlags {
-        bits &= PAUSED | FORCE_ACK | EXT_DATA | SHORT_LEASE;
+        bits &= PAUSED | FORCE_ACK | EXT_DATA | RECOVERING | SHORT_LEASE;
     }
 
     public boolean has(int mask) {

@@ -3,6 +3,8 @@ package dev.dunlin.clusterbus.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.model.HistoryStamp;
+import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.FailoverAuthAck;
@@ -111,13 +113,33 @@ class FailoverElectionTest {
 
     @Test
     void givenSiblingWithEqualDataAndASmallerId_whenCompared_thenItIsAhead() {
-        assertThat(FailoverElection.isAhead(5, EngineHarness.id(1), 5, EngineHarness.id(2)))
+        assertThat(
+                        FailoverElection.isAhead(
+                                new DataPosition(1, 5),
+                                EngineHarness.id(1),
+                                new DataPosition(1, 5),
+                                EngineHarness.id(2)))
                 .isTrue();
-        assertThat(FailoverElection.isAhead(5, EngineHarness.id(3), 5, EngineHarness.id(2)))
+        assertThat(
+                        FailoverElection.isAhead(
+                                new DataPosition(1, 5),
+                                EngineHarness.id(3),
+                                new DataPosition(1, 5),
+                                EngineHarness.id(2)))
                 .isFalse();
-        assertThat(FailoverElection.isAhead(6, EngineHarness.id(3), 5, EngineHarness.id(2)))
+        assertThat(
+                        FailoverElection.isAhead(
+                                new DataPosition(1, 6),
+                                EngineHarness.id(3),
+                                new DataPosition(1, 5),
+                                EngineHarness.id(2)))
                 .isTrue();
-        assertThat(FailoverElection.isAhead(4, EngineHarness.id(1), 5, EngineHarness.id(2)))
+        assertThat(
+                        FailoverElection.isAhead(
+                                new DataPosition(1, 4),
+                                EngineHarness.id(1),
+                                new DataPosition(1, 5),
+                                EngineHarness.id(2)))
                 .isFalse();
     }
 
@@ -161,7 +183,9 @@ class FailoverElectionTest {
         assertThat(harness.me().configEpoch()).isEqualTo(10);
         assertThat(harness.me().slots()).isEqualTo(EngineHarness.slots(0, 10_000));
         assertThat(harness.all(Effect.PromoteSelf.class))
-                .containsExactly(new Effect.PromoteSelf(10));
+                .containsExactly(
+                        new Effect.PromoteSelf(
+                                HistoryStamp.of(new ShardId(EngineHarness.id(2).value()), 10)));
         assertThat(harness.effects.getFirst()).isInstanceOf(Effect.Persist.class);
         assertThat(harness.sentTo(3, Pong.class)).isNotEmpty();
         assertThat(harness.engine.view().lease().validAt(harness.nowMs)).isTrue();

@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.FailoverAuthAck;
@@ -86,7 +87,12 @@ class MoveAndElectionTest {
         harness.step(
                 new Event.HostReported(
                         new HostStatus(
-                                100, EngineHarness.id(2), HostStatus.Link.UP, harness.nowMs, true),
+                                100,
+                                EngineHarness.id(2),
+                                HostStatus.Link.UP,
+                                harness.nowMs,
+                                true,
+                                HistoryStamp.UNKNOWN),
                         harness.nowMs));
 
         sourceFails(harness);

@@ -178,10 +178,29 @@ class SlotOwnershipTest {
         two.slots = two.slots.without(6000);
 
         harness.pings(2);
+        harness.runFor(200);
 
         assertThat(harness.engine.view().isMine(6000)).isTrue();
         assertThat(harness.engine.view().importing()).isEmpty();
         assertThat(harness.me().configEpoch()).isEqualTo(4);
+    }
+
+    @Test
+    void givenAStaleImportingMark_whenTheSlotWentToAPrimaryThatIsSilent_thenItIsNotTaken() {
+        harness.command(new ClusterCommand.SetSlotImporting(6000, EngineHarness.id(2).value()));
+        var three = harness.peer(3);
+        three.silent = true;
+        three.slots = three.slots.with(6000);
+        three.configEpoch = 4;
+        harness.peer(2).slots = harness.peer(2).slots.without(6000);
+
+        harness.runFor(5000);
+        assertThat(harness.engine.view().isMine(6000)).isFalse();
+        harness.wake(3);
+        harness.runFor(500);
+
+        assertThat(harness.engine.view().owners().owner(6000)).isEqualTo(three.id);
+        assertThat(harness.engine.view().importing()).isEmpty();
     }
 
     @Test
@@ -197,15 +216,32 @@ class SlotOwnershipTest {
     }
 
     @Test
-    void givenKeysAfterLoading_whenNobodyOwnsTheirSlot_thenItIsMine_andForeignOnesGo() {
+    void givenKeysFromAFile_whenOtherNodesHaveSlots_thenNoSlotIsTakenOrOpened() {
         var lonely = new EngineHarness(EngineHarness.slots(0, 4000), null, EngineHarness.config());
         lonely.clear();
 
         lonely.step(new Event.KeysFound(SlotSet.of(1, 4500, 6000), lonely.nowMs));
 
-        assertThat(lonely.engine.view().isMine(4500)).isTrue();
+        assertThat(lonely.engine.view().isMine(4500)).isFalse();
+        assertThat(lonely.engine.view().importing()).isEmpty();
         assertThat(lonely.all(Effect.DropSlotKeys.class))
-                .containsExactly(new Effect.DropSlotKeys(SlotSet.of(6000)));
+                .containsExactly(new Effect.DropSlotKeys(SlotSet.of(4500, 6000)));
+    }
+
+    @Test
+    void givenAReplicaWithKeysOfOtherSlots_whenPromoted_thenImportedOnesStayAndOldCopiesGo() {
+        var replica = EngineHarness.replica();
+        var three = replica.peer(3);
+        three.slots = three.slots.with(7);
+        three.configEpoch = 4;
+        replica.pings(3);
+        replica.command(new ClusterCommand.Failover(ClusterCommand.FailoverMode.TAKEOVER));
+
+        replica.step(new Event.KeysFound(SlotSet.of(7, 12_000), replica.nowMs));
+
+        assertThat(replica.all(Effect.DropSlotKeys.class))
+                .containsExactly(new Effect.DropSlotKeys(SlotSet.of(7)));
+        assertThat(replica.engine.view().importing()).containsOnlyKeys(12_000);
     }
 
     @Test

@@ -13,14 +13,17 @@ import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.model.WriteLeaseView;
 import dev.dunlin.clusterbus.wire.BusMessage;
+import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.FailoverAuthAck;
 import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
 import dev.dunlin.clusterbus.wire.GossipEntry;
+import dev.dunlin.clusterbus.wire.MessageFlags;
 import dev.dunlin.clusterbus.wire.Pong;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -33,14 +36,15 @@ import org.jspecify.annotations.Nullable;
 /// 3. currentEpoch, configEpoch and lastVoteEpoch never go back while a process lives, nor below what was on disk when it starts.
 /// 4. Once a slot was served under a configEpoch, nobody serves it under an older one: whoever comes back from a disk finds out first
 ///    that its copy is not the newest.
-/// 5. A replica that is elected has followed its primary since it started, and not too long ago (`cluster-replica-validity-factor`).
-///    Where only processes fail, none of its siblings that was there in time has newer data.
+/// 5. A replica that is elected has followed its primary since it started, and not too long ago (`cluster-replica-validity-factor`),
+///    or its primary has nominated it. Where only processes fail, none of its siblings that was there in time has newer data. The
+///    winner of an ordinary CLUSTER FAILOVER has everything that its primary has.
 /// 6. A lease counts from no later than the answers of a majority, and a voter stands by its answer, even across restarts: it votes for
 ///    no replacement until the lease that it has confirmed is over.
 /// 7. When faults end, all nodes agree in bounded time: same owners, every slot served, distinct configEpochs.
+/// 8. No write is lost that had reached all live copies; see [DataInvariant].
 ///
-/// Slots that are moved by SETSLOT are exempt from the first rule while that lasts: two nodes share them by design. So is
-/// everything after FORCE and TAKEOVER, which are an operator's decision against the rule.
+/// [#disputed] slots are exempt from rules 1, 4 and 8.
 final class ClusterInvariants {
     /// How long an election may take, with every attempt, once the data was found to be fresh enough.
     private static final long ELECTION_MS_MAX = 10_000;
@@ -67,23 +71,65 @@ final class ClusterInvariants {
 
     private final Map<Integer, Checked> checked = new HashMap<>();
 
+    /// The nodes whose last request for votes was for a manual failover.
+    private final HashSet<Integer> manualCandidates = new HashSet<>();
+
     /// When each promise was made last, in true time. Unlike the voter, we do not forget them when it restarts.
     private final Map<Promise, Long> promisedMs = new HashMap<>();
 
     /// The view of each node in which its lease was checked last.
     private final Map<Integer, ClusterView> leases = new HashMap<>();
 
-    /// Slots that operators move at present.
-    SlotSet moving = SlotSet.EMPTY;
+    /// Slots that two nodes may serve, until all nodes agree on one of them. That is so during a key-by-key migration, in a shard
+    /// in which an operator has used FORCE, everywhere after TAKEOVER, and in the case of [SlotMigration#leads].
+    SlotSet disputed = SlotSet.EMPTY;
 
-    /// Whether two nodes may serve one slot, because an operator used FORCE or TAKEOVER.
-    boolean ownershipExempt;
+    /// Disputed slots that an operator is still working on.
+    SlotSet pinned = SlotSet.EMPTY;
+
+    /// By disputed slot, the nodes that may have a claim on their disks.
+    private final Map<Integer, List<SimNode>> parties = new TreeMap<>();
 
     /// Whether only processes and machines fail, so that of several replicas the one with the newest data must win.
     boolean networkIsGood;
 
     ClusterInvariants(SimCluster cluster) {
         this.cluster = cluster;
+    }
+
+    void dispute(SlotSet slots, SimNode... nodes) {
+        cluster.trace.say(cluster.clock, "--", "--- disputed: " + slots);
+        disputed = disputed.union(slots);
+        for (int slot : DataSet.SLOTS) {
+            if (slots.contains(slot)) {
+                parties.computeIfAbsent(slot, _ -> new ArrayList<>()).addAll(List.of(nodes));
+            }
+        }
+    }
+
+    /// Ends the disputes on which all nodes agree. From then on all rules hold for those slots again.
+    void settleDisputes() {
+        for (int slot : DataSet.SLOTS) {
+            List<SimNode> nodes = parties.get(slot);
+            if (nodes != null
+                    && !pinned.contains(slot)
+                    && cluster.agreeOn(slot, nodes.toArray(SimNode[]::new))) {
+                parties.remove(slot);
+                disputed = disputed.without(slot);
+                served.values()
+                        .forEach(byNode -> byNode.replaceAll((_, slots) -> slots.without(slot)));
+            }
+        }
+    }
+
+    /// `node` has got the FAIL message that a restarted primary sends about itself. That primary has no lease.
+    void stepsDown(SimNode node, Fail message) {
+        promisedMs.remove(new Promise(node.id(), message.failed()));
+        SimNode primary = cluster.byId(message.failed());
+        if (primary != null && message.header().messageFlags().has(MessageFlags.FORCE_ACK)) {
+            node.nominated = true;
+            cluster.data.recovered(primary);
+        }
     }
 
     void forgetRun(SimNode node) {
@@ -173,7 +219,7 @@ final class ClusterInvariants {
 
     /// A node that begins to serve, or serves other slots than before, is compared with all others.
     private void slotsHaveOneServer(SimNode node) {
-        if (ownershipExempt || !node.serves()) {
+        if (!node.serves()) {
             return;
         }
         SlotSet slots = node.slots();
@@ -186,18 +232,19 @@ final class ClusterInvariants {
                         && node.nowMs() < before.validUntilMs)) {
             return;
         }
+        cluster.data.check(node);
         for (SimNode other : cluster.nodes()) {
             if (other.index != node.index
                     && other.serves()
                     && slots.intersects(other.slots())
-                    && !slots.intersect(other.slots()).minus(moving).isEmpty()) {
+                    && !slots.intersect(other.slots()).minus(disputed).isEmpty()) {
                 throw cluster.failure(
                         "n"
                                 + node.index
                                 + " and n"
                                 + other.index
                                 + " both serve "
-                                + slots.intersect(other.slots()).minus(moving));
+                                + slots.intersect(other.slots()).minus(disputed));
             }
         }
         long epoch = node.view().me().configEpoch();
@@ -205,7 +252,7 @@ final class ClusterInvariants {
         for (Map.Entry<Integer, SlotSet> entry : underEpoch.entrySet()) {
             check(
                     entry.getKey() == node.index
-                            || slots.intersect(entry.getValue()).minus(moving).isEmpty(),
+                            || slots.intersect(entry.getValue()).minus(disputed).isEmpty(),
                     node,
                     "epoch " + epoch + " has a second server besides n" + entry.getKey());
         }
@@ -214,7 +261,7 @@ final class ClusterInvariants {
                 .forEach((newer, byNode) ->
                         byNode.forEach((other, theirs) ->
                                 check(
-                                        slots.intersect(theirs).minus(moving).isEmpty(),
+                                        slots.intersect(theirs).minus(disputed).isEmpty(),
                                         node,
                                         "serves under epoch "
                                                 + epoch
@@ -226,21 +273,51 @@ final class ClusterInvariants {
 
     /// `node` takes the place of its primary.
     void promoted(SimNode node) {
+        SimNode primary = primaryOf(node);
+        if (node.handling instanceof Event.CommandIssued) {
+            // TAKEOVER can make a second majority, which then fails over other shards.
+            dispute(SlotSet.ALL, cluster.nodes().toArray(SimNode[]::new));
+            return;
+        }
+        if (node.isForced()) {
+            dispute(
+                    node.engine().view().me().slots(),
+                    cluster.nodes().stream()
+                            .filter(other -> Objects.equals(other.shard(), node.shard()))
+                            .toArray(SimNode[]::new));
+            return;
+        }
+        cluster.data.elected(node);
+        if (manualCandidates.contains(node.index)) {
+            check(
+                    primary == null
+                            || !primary.running()
+                            || primary.offset() <= node.offset()
+                            || !primary.host.data.id().equals(node.host.data.id()),
+                    node,
+                    "won a manual failover without all writes");
+            return;
+        }
         if (networkIsGood) {
             newestWins(node);
         }
-        if (ownershipExempt || node.askedByForce || node.config.replicaValidityFactor() == 0) {
+        if (node.nominated || node.config.replicaValidityFactor() == 0) {
             return;
         }
-        check(node.everSynced(), node, "was elected with data of any age");
+        check(node.host.hasSynced(), node, "was elected with data of any age");
         long ageMsMax =
                 node.config.replicaPingPeriodSeconds() * 1000L
                         + node.config.nodeTimeoutMs() * (node.config.replicaValidityFactor() + 1)
                         + ELECTION_MS_MAX;
         check(
-                node.dataAgeMs() <= ageMsMax,
+                node.host.dataAgeMs() <= ageMsMax,
                 node,
-                "was elected with data that is " + node.dataAgeMs() + " ms old");
+                "was elected with data that is " + node.host.dataAgeMs() + " ms old");
+    }
+
+    private @Nullable SimNode primaryOf(SimNode replica) {
+        NodeId id = replica.view().me().primary();
+        return id == null ? null : cluster.byId(id);
     }
 
     /// A replica with more data has asked for votes first if it was there for a node timeout, to see that the primary has failed,
@@ -252,10 +329,11 @@ final class ClusterInvariants {
             if (sibling.running()
                     && sibling.index != winner.index
                     && Objects.equals(sibling.view().me().primary(), primary)
-                    && (anyAge || sibling.everSynced())
+                    && (anyAge || sibling.host.hasSynced())
                     && sibling.upMs() > sibling.config.nodeTimeoutMs() + HEAD_START_MS) {
                 check(
-                        sibling.offset() <= winner.offset(),
+                        !sibling.host.data.id().equals(winner.host.data.id())
+                                || sibling.offset() <= winner.offset(),
                         winner,
                         "was elected although n" + sibling.index + " has newer data");
             }
@@ -288,7 +366,11 @@ final class ClusterInvariants {
                         "voted twice in epoch " + ack.header().currentEpoch());
             }
             case FailoverAuthRequest request -> {
-                node.askedByForce = request.header().messageFlags().isForceAck();
+                if (request.header().messageFlags().isForceAck()) {
+                    manualCandidates.add(node.index);
+                } else {
+                    manualCandidates.remove(node.index);
+                }
                 check(
                         synced.currentEpoch() >= request.header().currentEpoch(),
                         node,

@@ -5,15 +5,15 @@ import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.ClusterCommand.FailoverMode;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.EngineConfig;
+import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotRange;
-import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Runs that follow from a seed: a cluster, a series of faults and commands, then a quiet phase, in which all nodes must come to agree.
 final class Scenarios {
@@ -37,7 +37,7 @@ final class Scenarios {
         return run(seed, false);
     }
 
-    /// The same with operators who decide against the rules (FORCE, TAKEOVER): two nodes may serve one slot for a while then,
+    /// The same with operators who decide against the rules (FORCE, TAKEOVER): two nodes may serve the slots of that shard for a while,
     /// but all else holds, and the cluster comes to agree.
     ///
     /// {@return the trace hash}
@@ -114,7 +114,7 @@ final class Scenarios {
         int shards = 3 + random.nextInt(3);
         int replicas = 1 + random.nextInt(2);
         EngineConfig config =
-                SimCluster.config()
+                SimCluster.config(random.nextInt(5) == 0 ? 0 : 10)
                         .withNodeTimeoutMs(
                                 random.nextBoolean() ? 1000 : 500 + random.nextInt(3000));
         var cluster = SimCluster.start(seed, shards, replicas, config);
@@ -125,35 +125,41 @@ final class Scenarios {
             cluster.delayMessages(1_000, 1_000 + random.nextInt(30_000));
         }
         var scenario = new Scenarios(cluster, random, shards);
-        cluster.invariants.ownershipExempt = operators;
+
         int faults = 2 + random.nextInt(FAULTS_MAX);
         for (int i = 0; i < faults; i++) {
             scenario.fault(operators);
             cluster.runFor(random.nextInt(4_000));
+            cluster.invariants.settleDisputes();
         }
         scenario.peace();
         return cluster.traceHash();
     }
 
     private SimNode any() {
-        return cluster.node(random.nextInt(cluster.nodes().size()));
+        List<SimNode> members = cluster.nodes().stream().filter(node -> !node.retired).toList();
+        return members.get(random.nextInt(members.size()));
+    }
+
+    private int anySlot() {
+        return DataSet.SLOTS.get(random.nextInt(DataSet.SLOTS.size()));
     }
 
     private void fault(boolean operators) {
         SimNode node = any();
-        switch (random.nextInt(operators ? 21 : 19)) {
+        switch (random.nextInt(operators ? 30 : 28)) {
             case 0, 1 -> {
-                if (node.running() && dead() < shards / 2) {
+                if (node.running() && dead() <= shards / 2) {
                     cluster.kill(node);
                 }
             }
             case 2 -> {
-                if (node.running() && dead() < shards / 2) {
+                if (node.running() && dead() <= shards / 2) {
                     cluster.powerOff(node);
                 }
             }
             case 3 -> {
-                if (node.running() && dead() < shards / 2) {
+                if (node.running() && dead() <= shards / 2) {
                     cluster.killMidStep(node, random.nextInt(6));
                 }
             }
@@ -186,14 +192,22 @@ final class Scenarios {
             case 8 -> partition();
             case 9 -> cluster.healAll();
             case 10 -> node.command(new ClusterCommand.Failover(FailoverMode.COORDINATED));
-            case 11 -> moveSlots();
+            case 11 -> migrateKeys();
             case 12 -> addReplica();
-            case 13 -> forgetDeadReplica();
+            case 13 -> forgetDead();
             case 14 -> cluster.runFor(random.nextInt(3_000));
             case 15, 16 -> setClock(node);
             case 17 -> dieBriefly(node);
             case 18 -> loseShard();
-            case 19 -> node.command(new ClusterCommand.Failover(FailoverMode.FORCE));
+            case 19, 20 -> migrateSlot();
+            case 21 -> node.host.linkCut = !node.host.linkCut;
+            case 22 -> restartAtOnce(node);
+            case 23 -> freezeCandidate(node);
+            case 24 -> replaceByBlank(node);
+            case 25 -> restartForgotten();
+            case 26 -> moveReplica(node);
+            case 27 -> KeyMigration.fix(cluster);
+            case 28 -> node.command(new ClusterCommand.Failover(FailoverMode.FORCE));
             default -> node.command(new ClusterCommand.Failover(FailoverMode.TAKEOVER));
         }
     }
@@ -212,6 +226,77 @@ final class Scenarios {
         cluster.kill(node);
         cluster.runFor(random.nextLong(node.config.nodeTimeoutMs()));
         cluster.restart(node);
+    }
+
+    /// A process is restarted as a service manager does it, now and then without its data files.
+    private void restartAtOnce(SimNode node) {
+        if (node.running()) {
+            cluster.kill(node);
+            if (random.nextInt(3) == 0) {
+                node.host.loseFiles();
+            }
+            cluster.runFor(random.nextLong(node.config.leaseMs()));
+            cluster.restart(node);
+        }
+    }
+
+    /// CLUSTER FAILOVER, and the replica freezes at some step of it, often for longer than the primary pauses.
+    private void freezeCandidate(SimNode node) {
+        if (node.command(new ClusterCommand.Failover(FailoverMode.COORDINATED))
+                instanceof CommandResult.Ok) {
+            cluster.runFor(random.nextInt(20));
+            cluster.freeze(node);
+            cluster.runFor(3_000 + random.nextInt(8_000));
+            cluster.thaw(node);
+        }
+    }
+
+    /// A node dies, and one without files starts at its address. A primary is replaced like this only while a replica can take over.
+    private void replaceByBlank(SimNode node) {
+        boolean primary = node.view().isPrimary();
+        if (cluster.nodes().size() > NODES_MAX || (primary && !isCalm(node))) {
+            return;
+        }
+        cluster.kill(node);
+        cluster.runFor(random.nextLong(node.config.leaseMs()));
+        SimNode blank = cluster.addBlankAt(node);
+        blank.retired = true;
+        int slot = node.slots().next(0);
+        if (primary && slot >= 0) {
+            cluster.runUntil(
+                    () -> cluster.serving(slot) != null,
+                    10 * node.config.nodeTimeoutMs(),
+                    TimeUnit.MILLISECONDS);
+        }
+        node.retired = true;
+        node.addressTaken = true;
+        cluster.data.copyLost();
+    }
+
+    /// {@return whether nothing is broken or about to break, and `primary` has a replica that is in sync}
+    private boolean isCalm(SimNode primary) {
+        List<SimNode> members = cluster.nodes().stream().filter(node -> !node.retired).toList();
+        return members.stream()
+                        .allMatch(node ->
+                                node.effectsUntilCrash < 0
+                                        && members.stream()
+                                                .allMatch(other -> cluster.canTalk(node, other)))
+                && cluster.replicasOf(primary).stream()
+                        .anyMatch(replica -> !replica.retired && replica.host.isFedBy(primary))
+                && cluster.allAgree();
+    }
+
+    /// A replica is told to follow another primary.
+    private void moveReplica(SimNode node) {
+        SimNode primary = cluster.serving(anySlot());
+        SimNode own =
+                cluster.serving(
+                        node.view().myPrimary() == null
+                                ? 0
+                                : Math.max(0, node.view().myPrimary().slots().next(0)));
+        if (primary != null && own != null && node.host.isFedBy(own)) {
+            node.command(new ClusterCommand.Replicate(primary.id().value(), true));
+        }
     }
 
     /// All nodes of a shard die, and start again one after the other, in any order. Others may die or take over in between.
@@ -258,45 +343,37 @@ final class Scenarios {
         return cluster.nodes().stream().filter(node -> !node.running() && !node.retired).count();
     }
 
-    /// A few slots change owner key by key, as `redis-cli --cluster reshard` does it. Any step may fail, and then it stops.
-    private void moveSlots() {
-        int slot = random.nextInt(Slot.COUNT);
+    private void migrateKeys() {
+        int slot = anySlot();
         SimNode source = cluster.serving(slot);
-        SimNode target = any();
+        SimNode target = cluster.serving(anySlot());
+        if (source != null
+                && target != null
+                && SlotMigration.mayBegin(cluster, slot, source, target)) {
+            KeyMigration.run(cluster, slot, source, target, random.nextInt(4) != 0);
+        }
+    }
+
+    /// Half of the time one of the two nodes fails at about the moment of the switch.
+    private void migrateSlot() {
+        int slot = anySlot();
+        SimNode source = cluster.serving(slot);
+        SimNode target = cluster.serving(anySlot());
         if (source == null
-                || target.index == source.index
-                || !target.running()
-                || !target.view().isPrimary()) {
+                || target == null
+                || !SlotMigration.mayBegin(cluster, slot, source, target)) {
             return;
         }
-        String sourceId = source.id().value();
-        String targetId = target.id().value();
-        for (int moved = 0; moved < 3 && source.slots().contains(slot); moved++, slot++) {
-            cluster.invariants.moving = cluster.invariants.moving.with(slot);
-            boolean done =
-                    ok(target.command(new ClusterCommand.SetSlotImporting(slot, sourceId)))
-                            && ok(
-                                    source.command(
-                                            new ClusterCommand.SetSlotMigrating(slot, targetId)))
-                            && pauseBriefly()
-                            && ok(target.command(new ClusterCommand.SetSlotNode(slot, targetId, 0)))
-                            && pauseBriefly()
-                            && ok(
-                                    source.command(
-                                            new ClusterCommand.SetSlotNode(slot, targetId, 0)));
-            if (!done) {
-                return;
-            }
+        long copyMs = random.nextInt(200);
+        SlotMigration.begin(cluster, slot, source, target, copyMs);
+        cluster.runFor(copyMs + random.nextInt(100));
+        SimNode victim = random.nextBoolean() ? source : target;
+        switch (random.nextInt(6)) {
+            case 0 -> cluster.isolate(victim);
+            case 1 -> restartAtOnce(victim);
+            case 2 -> dieBriefly(victim);
+            default -> {}
         }
-    }
-
-    private boolean pauseBriefly() {
-        cluster.runFor(random.nextInt(50));
-        return true;
-    }
-
-    private static boolean ok(@Nullable CommandResult result) {
-        return result instanceof CommandResult.Ok;
     }
 
     private void addReplica() {
@@ -317,12 +394,40 @@ final class Scenarios {
         one.command(new ClusterCommand.Meet(other.ip, SimCluster.PORT, SimCluster.BUS_PORT));
     }
 
-    private void forgetDeadReplica() {
+    /// Forgets a dead replica, or a dead primary that has been replaced.
+    private void forgetDead() {
         for (SimNode dead : cluster.nodes()) {
-            if (!dead.running() && !dead.retired && !dead.view().isPrimary()) {
+            if (!dead.running() && !dead.retired && isReplaced(dead)) {
                 dead.retired = true;
                 forgetRetired();
                 return;
+            }
+        }
+    }
+
+    private boolean isReplaced(SimNode dead) {
+        return cluster.nodes().stream()
+                .filter(node -> node != dead && !node.retired)
+                .allMatch(node -> {
+                    NodeView seen = node.view().node(dead.id());
+                    return seen == null
+                            || (seen.slots().isEmpty()
+                                    && !dead.id().equals(node.view().me().primary()));
+                });
+    }
+
+    /// A forgotten node is started from its old directory, and cannot hear the nodes of its shard.
+    private void restartForgotten() {
+        for (SimNode forgotten : cluster.nodes()) {
+            if (forgotten.retired && !forgotten.running() && !forgotten.addressTaken) {
+                for (SimNode other : cluster.nodes()) {
+                    if (other != forgotten && Objects.equals(other.shard(), forgotten.shard())) {
+                        cluster.cutOneWay(other, forgotten);
+                    }
+                }
+                cluster.restart(forgotten);
+                cluster.runFor(random.nextInt(8_000));
+                cluster.kill(forgotten);
             }
         }
     }
@@ -351,14 +456,9 @@ final class Scenarios {
         }
         cluster.runFor(3_000);
         forgetRetired();
-        SlotSet moving = cluster.invariants.moving;
-        for (SimNode node : cluster.nodes()) {
-            if (node.running() && node.view().isPrimary()) {
-                moving.forEach(slot -> node.command(new ClusterCommand.SetSlotStable(slot)));
-            }
-        }
+        KeyMigration.fix(cluster);
         cluster.runFor(3_000);
-        moving.forEach(this::adopt);
+        DataSet.SLOTS.stream().filter(cluster.invariants.disputed::contains).forEach(this::adopt);
     }
 
     /// `redis-cli --cluster fix` for a slot nobody claims: one node takes it.
@@ -401,7 +501,11 @@ final class Scenarios {
         cluster.healAll();
         cluster.breakConnections(0);
         for (SimNode node : cluster.nodes()) {
-            if (!node.running() && !node.retired) {
+            node.host.linkCut = false;
+            node.effectsUntilCrash = -1;
+            if (node.retired) {
+                cluster.kill(node);
+            } else if (!node.running()) {
                 cluster.restart(node);
             } else if (node.frozen()) {
                 cluster.thaw(node);
@@ -409,6 +513,7 @@ final class Scenarios {
         }
         tidyUp();
         cluster.runUntilAllAgree(60, TimeUnit.SECONDS);
+        cluster.invariants.settleDisputes();
         cluster.runFor(2_000);
         cluster.runUntilAllAgree(1, TimeUnit.SECONDS);
         for (int slot = 0; slot < Slot.COUNT; slot += 1000) {

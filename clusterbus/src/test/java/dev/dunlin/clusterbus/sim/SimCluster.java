@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.sim;
 import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.LinkId;
+import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
@@ -16,6 +17,7 @@ import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,6 +41,11 @@ public final class SimCluster {
     final Trace trace;
     final SimNetwork network;
     final ClusterInvariants invariants;
+    final DataInvariant data = new DataInvariant(this);
+
+    /// Whole-slot migrations whose outcome not all nodes know yet.
+    final List<SlotMigration> migrations = new ArrayList<>();
+
     private final long seed;
     private final SplittableRandom random;
     private final EngineConfig template;
@@ -139,6 +146,16 @@ public final class SimCluster {
         return node;
     }
 
+    /// {@return a node with a new id and no files, which starts at the address of `dead`}
+    SimNode addBlankAt(SimNode dead) {
+        trace.say(clock, "n" + nodes.size(), "--- blank node at the address of n" + dead.index);
+        SimNode blank = addStranger();
+        blank.die(true);
+        moveTo(blank, dead.ip);
+        restart(blank);
+        return blank;
+    }
+
     private void form(int primaries, int replicas) {
         int count = primaries * (replicas + 1);
         var ids = new ArrayList<NodeId>();
@@ -178,12 +195,7 @@ public final class SimCluster {
                 PersistedNode line = lines.get(j);
                 mine.add(i == j ? asMyself(line) : line);
             }
-            SimNode node =
-                    add(
-                            configOf(i),
-                            new PersistedState(primaries, 0, mine, List.of()),
-                            random.split());
-            node.setOffset(1000);
+            add(configOf(i), new PersistedState(primaries, 0, mine, List.of()), random.split());
         }
         nodes.forEach(SimNode::start);
     }
@@ -318,6 +330,36 @@ public final class SimCluster {
         return null;
     }
 
+    /// {@return whether data can flow between these two processes}
+    boolean canTalk(SimNode one, SimNode other) {
+        return one.running()
+                && other.running()
+                && !one.frozen()
+                && !other.frozen()
+                && !network.isCut(one.index, other.index)
+                && !network.isCut(other.index, one.index);
+    }
+
+    /// {@return whether `slot` is served and not open, all running members know by which node, and `parties` are among them}
+    boolean agreeOn(int slot, SimNode... parties) {
+        SimNode server = serving(slot);
+        if (server == null
+                || !Arrays.stream(parties).allMatch(party -> party.running() || party.retired)) {
+            return false;
+        }
+        for (SimNode node : nodes) {
+            ClusterView view = node.view();
+            if (node.running()
+                    && !node.retired
+                    && view.nodes().size() > 1
+                    && (!server.id().equals(view.owners().owner(slot))
+                            || (view.isPrimary() && view.importing().containsKey(slot)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// {@return running replicas of `primary`, as they see it themselves}
     public List<SimNode> replicasOf(SimNode primary) {
         var replicas = new ArrayList<SimNode>();
@@ -336,6 +378,7 @@ public final class SimCluster {
         trace.say(clock, "n" + node.index, "--- killed");
         node.die(true);
         invariants.forgetRun(node);
+        data.copyLost();
     }
 
     /// The machine loses its power, so nothing resets or refuses connections.
@@ -343,6 +386,7 @@ public final class SimCluster {
         trace.say(clock, "n" + node.index, "--- powered off");
         node.die(false);
         invariants.forgetRun(node);
+        data.copyLost();
     }
 
     /// The process dies after `effects` further effects: in the middle of what it was about to do.
@@ -353,9 +397,9 @@ public final class SimCluster {
     /// Starts a dead process from its disk. Writes that were not forced to the disk may be lost.
     public void restart(SimNode node) {
         trace.say(clock, "n" + node.index, "--- restarted");
+        invariants.restarted(node);
         node.restart(random.nextBoolean());
         network.flush();
-        invariants.restarted(node);
     }
 
     /// SIGSTOP.

@@ -7,13 +7,18 @@ import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.Event;
-import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.PersistedState;
+import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.clusterbus.wire.BusMessage;
+import dev.dunlin.clusterbus.wire.Fail;
+import dev.dunlin.clusterbus.wire.Pong;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,19 +26,16 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// One process of a simulated cluster: an engine, a disk, a place in the network, and a data node that does no more than
-/// count a replication offset.
+/// One process of a simulated cluster: an engine, a disk, a place in the network, and a data node ([SimHost]).
 public final class SimNode {
     private static final long FSYNC_MICROS_MAX = 3_000;
     private static final long LOOKUP_MICROS_MAX = 50_000;
-    private static final long FULL_SYNC_MICROS = 200_000;
-
-    /// How often the data is forced to the disk. What is younger is lost with the power, but not with the process.
-    private static final long DATA_FSYNC_MS = 1_000;
 
     public final int index;
     String ip;
     final Map<LinkId, SimNetwork.Connection> connections = new LinkedHashMap<>();
+
+    final SimHost host;
 
     private final SimCluster cluster;
     private final SplittableRandom random;
@@ -46,8 +48,11 @@ public final class SimNode {
     boolean frozen;
     boolean powerless;
 
-    /// Gone for good: nobody restarts it, and the others are told to forget it.
+    /// No longer a member: the others are told to forget it.
     boolean retired;
+
+    /// Another node has its address, so it never starts again.
+    boolean addressTaken;
 
     int incarnation;
 
@@ -63,11 +68,14 @@ public final class SimNode {
 
     long handledAtMs;
 
-    /// Whether its last request for votes was for a failover that somebody had ordered.
-    boolean askedByForce;
+    /// Until when an operator's FORCE or TAKEOVER can make it a primary, in true time.
+    private long forcedUntilMs;
 
-    /// Whether its data set says that its primary is moving whole slots.
-    boolean movingSlots;
+    /// Whether its primary has nominated it since that restarted.
+    boolean nominated;
+
+    /// When each node last answered this process, in true time.
+    private final Map<NodeId, Long> answeredMs = new HashMap<>();
 
     /// Events that wait because the process is frozen or busy.
     private final ArrayDeque<Event> pending = new ArrayDeque<>();
@@ -80,28 +88,8 @@ public final class SimNode {
     /// If not negative, the process dies after this many more effects.
     int effectsUntilCrash = -1;
 
-    private long offset;
-
-    /// The offset of the data that is safe on the disk, and since when.
-    private long offsetOnDisk;
-
-    private long dataSyncedMs;
     private long writesPausedUntilMs;
-    private @Nullable NodeId replicatingFrom;
-    private long syncedAtMicros;
-    private boolean replicationUp;
-    private long replicationSinceMs;
-
-    /// Whether the data followed that of the primary since the process started. If not, it may be of any age.
-    private boolean everSynced;
-
     private long startedAtMs;
-
-    /// Whether there is a whole data set of this shard.
-    private boolean hasData = true;
-
-    /// When the data was last known to be that of the primary, in true time.
-    private long dataAsOfMs;
 
     private long nextToken = 1;
     private @Nullable CommandResult lastResult;
@@ -119,6 +107,8 @@ public final class SimNode {
         this.config = config;
         this.random = random;
         this.disk = new SimDisk(state);
+        this.host = new SimHost(cluster, this, random.split());
+        this.startedAtMs = cluster.nowMs();
         this.engine = new ClusterEngine(config, state, random.split(), nowMs());
         this.view = engine.view();
     }
@@ -156,28 +146,30 @@ public final class SimNode {
     }
 
     long offset() {
-        return offset;
+        return host.data.offset();
     }
 
-    void setOffset(long newOffset) {
-        offset = newOffset;
-        offsetOnDisk = newOffset;
-        everSynced = true;
+    @Nullable ShardId shard() {
+        return view.me().shardId();
     }
 
-    /// {@return whether the data has followed that of the primary since this process started}
-    boolean everSynced() {
-        return everSynced;
+    /// {@return whether `other` has answered this process within the last node timeout}
+    boolean hasHeard(SimNode other) {
+        return cluster.nowMs() - answeredMs.getOrDefault(other.id(), 0L) < config.nodeTimeoutMs();
+    }
+
+    boolean isForced() {
+        return cluster.nowMs() < forcedUntilMs;
+    }
+
+    /// {@return whether it would process an event at once}
+    boolean isIdle() {
+        return running && !frozen && !busy && pending.isEmpty();
     }
 
     /// {@return for how long the process has run}
     long upMs() {
         return cluster.nowMs() - startedAtMs;
-    }
-
-    /// {@return how long the data was without contact to the primary}
-    long dataAgeMs() {
-        return cluster.nowMs() - dataAsOfMs;
     }
 
     /// {@return whether it would answer reads and writes of its slots at this instant}
@@ -191,10 +183,11 @@ public final class SimNode {
 
     /// {@return slots it would serve if it serves, without those it is handing over}
     public SlotSet slots() {
-        return view.me().slots();
+        return host.held.isEmpty() ? view.me().slots() : view.me().slots().minus(host.held);
     }
 
     void start() {
+        deliver(new Event.HostReported(host.status(), nowMs()));
         long phaseMicros = random.nextLong(config.tickIntervalMs() * 1000);
         int life = incarnation;
         cluster.clock.after(phaseMicros, () -> tick(life));
@@ -205,67 +198,24 @@ public final class SimNode {
             return;
         }
         if (!frozen) {
-            replicate();
-            deliver(new Event.HostReported(status(), nowMs()));
+            host.tick();
+            deliver(new Event.HostReported(host.status(), nowMs()));
             deliver(new Event.Tick(nowMs()));
         }
         long jitterMicros = random.nextLong(2_000);
         cluster.clock.after(config.tickIntervalMs() * 1000 + jitterMicros, () -> tick(life));
     }
 
-    /// Moves the replication offset: it grows while a primary serves, and a replica catches up.
-    private void replicate() {
-        long nowMicros = cluster.clock.nowMicros();
-        if (nowMs() - dataSyncedMs >= DATA_FSYNC_MS) {
-            dataSyncedMs = nowMs();
-            offsetOnDisk = offset;
-        }
-        if (replicatingFrom == null) {
-            if (serves() && !view.me().slots().isEmpty()) {
-                offset += random.nextLong(200);
-            }
-            return;
-        }
-        SimNode primary = cluster.byId(replicatingFrom);
-        boolean up =
-                primary != null
-                        && primary.running
-                        && !primary.frozen
-                        && !primary.powerless
-                        && primary.replicatingFrom == null
-                        && !cluster.network.isCut(primary.index, index)
-                        && !cluster.network.isCut(index, primary.index);
-        if (up != replicationUp) {
-            replicationUp = up;
-            replicationSinceMs = nowMs();
-        }
-        if (up && primary != null && nowMicros >= syncedAtMicros) {
-            everSynced = true;
-            hasData = true;
-            dataAsOfMs = cluster.nowMs();
-            replicationSinceMs = nowMs();
-            long lag = random.nextInt(4) == 0 ? random.nextLong(100) : 0;
-            boolean still = primary.view.writesPausedUntilMs() > primary.nowMs();
-            if (offset > primary.offset || still) {
-                offset = primary.offset;
-            } else {
-                offset = Math.max(offset, primary.offset - lag);
-            }
-        }
-    }
-
-    private HostStatus status() {
-        if (replicatingFrom == null) {
-            return HostStatus.primary(offset);
-        }
-        HostStatus.Link link =
-                !hasData
-                        ? HostStatus.Link.NO_DATA
-                        : !everSynced
-                                ? HostStatus.Link.NEVER_SYNCED
-                                : replicationUp ? HostStatus.Link.UP : HostStatus.Link.DOWN;
-        return new HostStatus(
-                hasData ? offset : 0, replicatingFrom, link, replicationSinceMs, movingSlots);
+    /// Hands the engine an event after the step that is under way.
+    void deliverLater(Event event) {
+        int life = incarnation;
+        cluster.clock.after(
+                100,
+                () -> {
+                    if (life == incarnation) {
+                        deliver(event);
+                    }
+                });
     }
 
     /// Hands the engine an event now, or when the process can take it.
@@ -310,6 +260,7 @@ public final class SimNode {
         Event stamped = at(event, nowMs());
         handling = event;
         handledAtMs = cluster.nowMs();
+        note(event);
         List<Effect> effects = engine.step(stamped);
         cluster.trace.add(
                 cluster.clock.nowMicros(),
@@ -317,6 +268,22 @@ public final class SimNode {
                 event.getClass().getSimpleName().hashCode(),
                 effects.size());
         perform(effects, 0);
+    }
+
+    private void note(Event event) {
+        if (event instanceof Event.Received(LinkId link, BusMessage message, long _)) {
+            if (message instanceof Pong pong && !link.inbound()) {
+                answeredMs.put(pong.header().sender(), handledAtMs);
+            } else if (message instanceof Fail fail
+                    && fail.failed().equals(fail.header().sender())) {
+                cluster.invariants.stepsDown(this, fail);
+            }
+        } else if (event
+                        instanceof
+                        Event.CommandIssued(long _, ClusterCommand.Failover(var mode), long _)
+                && mode != ClusterCommand.FailoverMode.COORDINATED) {
+            forcedUntilMs = handledAtMs + config.manualFailoverTimeoutMs() + 1000;
+        }
     }
 
     /// {@return `event` with the time at which the process gets to see it}
@@ -395,17 +362,21 @@ public final class SimNode {
                 busy = false;
                 scheduleDrain();
             }
-            case Effect.PublishView(ClusterView published) -> view = published;
+            case Effect.PublishView(ClusterView published) -> publish(published);
             case Effect.ReplicateFrom(NodeId primary, var _, boolean fullSync) ->
-                    replicateFrom(primary, fullSync);
-            case Effect.PromoteSelf _ -> {
+                    host.replicateFrom(primary, fullSync);
+            case Effect.PromoteSelf(HistoryStamp stamp) -> {
                 cluster.invariants.promoted(this);
-                replicatingFrom = null;
+                lead(stamp, false);
             }
-            case Effect.EmptyDatabase() -> {
-                offset = 0;
-                offsetOnDisk = 0;
+            case Effect.BeginHistory(HistoryStamp stamp) -> {
+                boolean restarted = !host.mayChange();
+                if (restarted) {
+                    cluster.data.recovered(this);
+                }
+                lead(stamp, restarted);
             }
+            case Effect.EmptyDatabase() -> host.empty();
             case Effect.PauseWrites(long untilMs) -> {
                 writesPausedUntilMs = untilMs;
                 int life = incarnation;
@@ -413,13 +384,14 @@ public final class SimNode {
                         200,
                         () -> {
                             if (life == incarnation && writesPausedUntilMs != 0) {
-                                deliver(new Event.WritesPaused(offset, nowMs()));
+                                deliver(new Event.WritesPaused(offset(), nowMs()));
                             }
                         });
             }
             case Effect.AwaitOffset(long awaited, long untilMs) -> awaitOffset(awaited, untilMs);
             case Effect.ResumeWrites() -> writesPausedUntilMs = 0;
-            case Effect.DropSlotKeys _, Effect.Deliver _ -> {}
+            case Effect.DropSlotKeys(SlotSet slots) -> host.drop(slots);
+            case Effect.Deliver _ -> {}
             case Effect.Answer(long _, CommandResult result) -> lastResult = result;
             case Effect.Note note -> {
                 if (note.severity() != Effect.Severity.DEBUG || cluster.verbose()) {
@@ -427,6 +399,21 @@ public final class SimNode {
                 }
             }
         }
+    }
+
+    private void publish(ClusterView published) {
+        ShardId before = shard();
+        view = published;
+        if (!Objects.equals(before, shard())) {
+            cluster.data.copyLost();
+        }
+    }
+
+    private void lead(HistoryStamp stamp, boolean restarted) {
+        cluster.migrations.forEach(migration -> migration.leads(this, restarted));
+        host.lead(stamp);
+        cluster.data.historyBegins(this);
+        nominated = false;
     }
 
     private void lookUp(NodeId node, String name) {
@@ -451,33 +438,14 @@ public final class SimNode {
                         return;
                     }
                     if (!frozen) {
-                        replicate();
+                        host.replicate();
                     }
-                    if (offset >= awaited) {
-                        deliver(new Event.HostReported(status(), nowMs()));
+                    if (offset() >= awaited) {
+                        deliver(new Event.HostReported(host.status(), nowMs()));
                     } else {
                         awaitOffset(awaited, untilMs);
                     }
                 });
-    }
-
-    private void replicateFrom(NodeId primary, boolean fullSync) {
-        if (replicatingFrom == null) {
-            // The data of a former primary may have changes that no other node has.
-            everSynced = false;
-        }
-        if (!primary.equals(replicatingFrom)) {
-            replicationUp = false;
-            replicationSinceMs = nowMs();
-        }
-        replicatingFrom = primary;
-        syncedAtMicros = cluster.clock.nowMicros() + (fullSync ? FULL_SYNC_MICROS : 5_000);
-        if (fullSync) {
-            everSynced = false;
-            hasData = false;
-            offset = 0;
-            offsetOnDisk = 0;
-        }
     }
 
     /// Issues a command as a client would, and waits for the answer; a process that cannot answer gives none.
@@ -520,9 +488,9 @@ public final class SimNode {
     void die(boolean withPower) {
         running = false;
         powerless = !withPower;
-        if (powerless) {
-            offset = Math.min(offset, offsetOnDisk);
-        }
+        host.die(withPower);
+        answeredMs.clear();
+        nominated = false;
         frozen = false;
         pending.clear();
         drainScheduled = false;
@@ -539,17 +507,9 @@ public final class SimNode {
         powerless = false;
         running = true;
         writesPausedUntilMs = 0;
-        replicationUp = false;
-        replicationSinceMs = nowMs();
-        NodeId primary = state.myself().primary();
-        replicatingFrom = primary;
-        // The data is as old as the file, and nothing says how old that is.
-        everSynced = primary == null;
-        offsetOnDisk = offset;
-        dataSyncedMs = nowMs();
         startedAtMs = cluster.nowMs();
         engine = new ClusterEngine(config, state, random.split(), nowMs());
-        view = engine.view();
+        publish(engine.view());
         start();
     }
 

@@ -229,9 +229,11 @@ class SimulationTest {
     }
 
     @Test
-    void givenProcess_whenItRestartsWithinALease_thenNobodyFailsItOver() {
+    void givenPrimaryWithAllWritesInItsFile_whenItRestartsWithinALease_thenNobodyFailsItOver() {
         var cluster = SimCluster.start(3, 3, 1);
         SimNode node = serving(cluster, 0);
+        cluster.runFor(2_000);
+        node.host.saveNow();
         cluster.kill(node);
         cluster.runFor(300);
         cluster.restart(node);

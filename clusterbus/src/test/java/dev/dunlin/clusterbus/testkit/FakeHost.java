@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.testkit;
 import dev.dunlin.clusterbus.ClusterHost;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
@@ -42,9 +43,13 @@ public final class FakeHost implements ClusterHost {
     }
 
     @Override
-    public void becomePrimary(long configEpoch) {
+    public void becomePrimary(HistoryStamp stamp) {
         orders.add("becomePrimary");
     }
+
+    /// Does nothing: there is no data that could have a history.
+    @Override
+    public void beginHistory(HistoryStamp stamp) {}
 
     @Override
     public void emptyDatabase() {

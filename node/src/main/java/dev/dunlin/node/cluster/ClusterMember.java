@@ -9,6 +9,7 @@ import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
@@ -46,7 +47,10 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
 
         void replicateFrom(NodeId primary, String ip, int port, boolean fullSync);
 
-        void becomePrimary();
+        void becomePrimary(HistoryStamp stamp);
+
+        /// See [ClusterHost#beginHistory].
+        void beginHistory(HistoryStamp stamp);
 
         void emptyDatabase();
 
@@ -78,7 +82,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     private final ClusterBus bus;
     private final MessagesWaiting messages =
             new MessagesWaiting(Runtime.getRuntime().maxMemory() / 8);
-    private volatile HostStatus status = HostStatus.primary(0);
+    private volatile HostStatus status;
 
     // Owned by the node's loop.
     private RoutingTable routing;
@@ -99,10 +103,12 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
             BooleanSupplier tlsReplication,
             BusTransport transport,
             Orders orders,
+            HostStatus loaded,
             SteadyClock clock,
             LongSupplier millisSinceLastTurn)
             throws IOException, NodesConfException {
         this.orders = orders;
+        this.status = loaded;
         this.tlsCluster = config.tls();
         this.tlsReplication = tlsReplication;
         this.millisSinceLastTurn = millisSinceLastTurn;
@@ -114,6 +120,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     /// Starts the bus and joins the cluster. Must be called after the data set was loaded.
     ///
     /// @param tlsReplication whether a replica connects to its primary's TLS port; called on the node's loop
+    /// @param loaded the position of the loaded data set
     /// @param clock the clock of the node's loop
     /// @param millisSinceLastTurn tells how long ago the node's loop last finished a turn; called on the bus loop
     /// @throws NodesConfException when nodes.conf is broken or in use
@@ -123,11 +130,12 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
             BooleanSupplier tlsReplication,
             BusTransport transport,
             Orders orders,
+            HostStatus loaded,
             SteadyClock clock,
             LongSupplier millisSinceLastTurn)
             throws IOException, NodesConfException {
         return new ClusterMember(
-                config, tlsReplication, transport, orders, clock, millisSinceLastTurn);
+                config, tlsReplication, transport, orders, loaded, clock, millisSinceLastTurn);
     }
 
     /// {@return the cluster as this node sees it now}
@@ -273,8 +281,13 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     }
 
     @Override
-    public void becomePrimary(long configEpoch) {
-        orders.submit(orders::becomePrimary);
+    public void becomePrimary(HistoryStamp stamp) {
+        orders.submit(() -> orders.becomePrimary(stamp));
+    }
+
+    @Override
+    public void beginHistory(HistoryStamp stamp) {
+        orders.submit(() -> orders.beginHistory(stamp));
     }
 
     @Override

@@ -47,7 +47,7 @@ final class SlotRouter {
             ClusterView view, Question question, Options options, ClientPorts ports) {
         int slot = question.slot;
         NodeView owner = view.ownerOf(slot);
-        if (owner == null) {
+        if (owner == null || owner.flags().hasNoAddress()) {
             return RespError.SLOT_NOT_SERVED;
         }
         if (!question.sameSlot) {

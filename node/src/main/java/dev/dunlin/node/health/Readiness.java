@@ -53,6 +53,7 @@ public final class Readiness {
         return switch (reason) {
             case OK -> null;
             case STARTING -> "the cluster state is fail: the node has just joined";
+            case RECOVERING -> "the cluster state is fail: a replica may have newer data";
             case NOT_COVERED -> "the cluster state is fail: slots are not served";
             case MINORITY -> "the cluster state is fail: most primaries are out of reach";
             case REJOINING -> "the cluster state is fail: the node has just come back";

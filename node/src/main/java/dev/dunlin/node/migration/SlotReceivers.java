@@ -14,6 +14,7 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.replication.AckWaits;
+import dev.dunlin.node.replication.ReplicaProgress;
 import dev.dunlin.node.replication.ReplicaState;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -42,7 +43,8 @@ final class SlotReceivers {
             RespError.of(
                     "ERR Slot is already being imported on the target by a different migration");
     private static final RespError SLOW_REPLICAS =
-            RespError.of("ERR Replicas of the target node do not keep up");
+            RespError.of(
+                    "ERR Replicas of the target node do not keep up, or are not connected to it");
     private static final RespError TOO_LATE =
             RespError.of("ERR The target node was asked too late to take the slots");
 
@@ -209,14 +211,19 @@ final class SlotReceivers {
         Consumer<ReplyWriter> workOut();
     }
 
-    /// Answers `client` once all replicas have what this node has now, or refuses when that takes too long.
+    /// Answers `client` once all replicas have what this node has now, or refuses when that takes too long. A replica whose link is down
+    /// counts too, unless it has failed.
     private void whenReplicated(Client client, long msMax, Answer answer) {
         long offset = replication.log().offset();
         AckWaits.Goal goal =
-                acks ->
-                        acks.replicas().stream()
-                                .filter(replica -> replica.state() == ReplicaState.ONLINE)
-                                .allMatch(replica -> replica.ackOffset() >= offset);
+                acks -> {
+                    List<ReplicaProgress> online =
+                            acks.replicas().stream()
+                                    .filter(replica -> replica.state() == ReplicaState.ONLINE)
+                                    .toList();
+                    return online.size() >= cluster.view().electableReplicas()
+                            && online.stream().allMatch(replica -> replica.ackOffset() >= offset);
+                };
         client.block(() -> {});
         replication.waitForAcks(
                 goal,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeId;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -47,6 +48,8 @@ public final class Replication implements AutoCloseable {
     private boolean forgetHistory;
     private boolean writesPaused;
     private boolean leaving;
+    private boolean awaitsRole;
+    private boolean keepsBacklog;
     private boolean acksWanted;
     private boolean throttled;
     private final Failover failover = new Failover();
@@ -258,6 +261,33 @@ public final class Replication implements AutoCloseable {
         }
     }
 
+    /// Refuses replicas until the cluster has decided this node's role: the loaded data may be older than theirs.
+    public void awaitRole() {
+        awaitsRole = true;
+    }
+
+    /// The cluster makes this node a primary, or lets it go on as one. Either way it begins a history with this stamp.
+    public void lead(HistoryStamp stamp) {
+        state.stamp(stamp);
+        awaitsRole = false;
+        if (primary != null) {
+            promote();
+            return;
+        }
+        log().publish();
+        if (historyId().stamp().equals(HistoryStamp.NONE)) {
+            state.startAnew();
+        } else {
+            state.promoted();
+        }
+        feeds.closeAll();
+    }
+
+    /// Whether this primary counts its writes even while no replica is attached, so that its files say how new they are.
+    public void keepBacklog(boolean keep) {
+        keepsBacklog = keep;
+    }
+
     /// REPLICAOF host port. The data is kept until the primary has decided between a partial and a full sync.
     public void follow(String primaryHost, int primaryPort) {
         follow(new Primary(primaryHost, primaryPort), Optional.empty(), true);
@@ -297,6 +327,7 @@ public final class Replication implements AutoCloseable {
             return;
         }
         boolean wasPrimary = primary == null;
+        awaitsRole = false;
         primary = wanted;
         primaryId = id;
         log().publish();
@@ -538,6 +569,10 @@ public final class Replication implements AutoCloseable {
     }
 
     private Optional<String> notReady() {
+        if (awaitsRole) {
+            return Optional.of(
+                    "-NOMASTERLINK Can't SYNC while a replica may have newer data than this restarted primary");
+        }
         if (failover.isUnderWay()) {
             return Optional.of("-NOMASTERLINK Can't SYNC while failing over");
         }
@@ -600,6 +635,9 @@ public final class Replication implements AutoCloseable {
         if (linkState() == LinkState.CONNECTED) {
             backoff.linkStillUp(nowMs);
         }
+        if (keepsBacklog && primary == null && !awaitsRole) {
+            state.ensureBacklog();
+        }
         for (ReplicationCron.Duty duty : cron.tick(nowMs, config, view(nowMs))) {
             perform(duty);
         }
@@ -627,7 +665,11 @@ public final class Replication implements AutoCloseable {
             case ReplicationCron.Duty.KeepAlive(ReplicaProgress replica) ->
                     feeds.keepAlive(replica);
             case ReplicationCron.Duty.DropReplica(ReplicaProgress replica) -> feeds.drop(replica);
-            case ReplicationCron.Duty.DropBacklog() -> state.dropBacklog();
+            case ReplicationCron.Duty.DropBacklog() -> {
+                if (!keepsBacklog && !awaitsRole) {
+                    state.dropBacklog();
+                }
+            }
             case ReplicationCron.Duty.Connect() -> {
                 if (backoff.remainingMs(host.nowMs()) == 0) {
                     connect();

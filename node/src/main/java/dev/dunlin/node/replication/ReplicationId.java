@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.clusterbus.model.HistoryStamp;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
@@ -41,6 +42,11 @@ public record ReplicationId(String hex) {
     public static Optional<ReplicationId> parse(String text) {
         String lower = text.toLowerCase(Locale.ROOT);
         return isHex(lower) ? Optional.of(new ReplicationId(lower)) : Optional.empty();
+    }
+
+    /// {@return in which shard and epoch of a cluster this history began}
+    public HistoryStamp stamp() {
+        return equals(DIVERGED) ? HistoryStamp.NONE : HistoryStamp.ofReplicationId(hex);
     }
 
     private static boolean isHex(String text) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.clusterbus.model.HistoryStamp;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ final class ReplicationState {
     private final RandomGenerator random;
     private final ReplicationStats stats = new ReplicationStats();
     private ReplicationHistory history;
+    private HistoryStamp stamp = HistoryStamp.UNKNOWN;
 
     /// Where the history ended when the backlog was last dropped. The data still contains its writes.
     private @Nullable SnapshotCut dropped;
@@ -39,6 +41,15 @@ final class ReplicationState {
         return history;
     }
 
+    /// The histories that this node begins from now on have this stamp.
+    void stamp(HistoryStamp next) {
+        stamp = next;
+    }
+
+    private ReplicationId newId() {
+        return new ReplicationId(stamp.newReplicationId(random));
+    }
+
     /// Restores the history and the offset that were saved with a data set.
     void restore(ReplicationHistory restored, long offset, int streamDb) {
         history = restored;
@@ -49,25 +60,25 @@ final class ReplicationState {
     /// The first replica attaches: from here on bytes are counted, under a new replication id.
     void ensureBacklog() {
         if (!log.backlogActive()) {
-            history = history.backlogCreated(ReplicationId.random(random));
+            history = history.backlogCreated(newId());
             log.enableBacklog();
         }
     }
 
     void dropBacklog() {
         dropped = new SnapshotCut(history.id(), log.offset(), 0);
-        history = history.backlogDropped(ReplicationId.random(random));
+        history = history.backlogDropped(newId());
         log.dropBacklog();
     }
 
     void promoted() {
-        history = history.promoted(ReplicationId.random(random), log.offset());
+        history = history.promoted(newId(), log.offset());
         log.lead();
     }
 
     /// The node becomes a primary with a new history, because its data matches no offset of a known one.
     void startAnew() {
-        history = ReplicationHistory.startingWith(ReplicationId.random(random));
+        history = ReplicationHistory.startingWith(newId());
         log.lead();
     }
 

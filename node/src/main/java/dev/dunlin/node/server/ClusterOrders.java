@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.clusterbus.engine.ClusterCommand;
-import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
+import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.PublishBody;
 import dev.dunlin.node.cluster.ClusterMember;
-import dev.dunlin.node.cluster.LoadedSlots;
 import dev.dunlin.node.command.NativeCopy;
 import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.keyspace.Keyspace;
@@ -22,15 +21,15 @@ import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.SnapshotCut;
 import dev.dunlin.node.tracking.Tracking;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Carries out the orders of the cluster bus on the node's loop, and reports the state of replication back.
 ///
-/// Thread: owned by the node's loop; [#submit], [#submitAfter] and [#restoring] may be called from others.
+/// Thread: owned by the node's loop; [#submit], [#submitAfter] and [#restore] may be called from others.
 final class ClusterOrders implements ClusterMember.Orders {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterOrders.class);
 
@@ -59,8 +58,8 @@ final class ClusterOrders implements ClusterMember.Orders {
     /// The slots of this shard, as far as the clients of its channels know.
     private SlotSet served = SlotSet.EMPTY;
 
-    /// The replication history of the loaded data set, kept until the node's role is known.
-    private Optional<SnapshotCut> saved = Optional.empty();
+    /// Whether the node has begun to be a primary, and the bus has not been told yet which slots have keys.
+    private boolean keysToReport;
 
     /// @param flush deletes all keys as FLUSHALL does
     /// @param retryHeld runs the commands that waited for another state of the cluster
@@ -88,40 +87,50 @@ final class ClusterOrders implements ClusterMember.Orders {
         this.stop = stop;
     }
 
-    /// Passes on the replication history that the loaded file contains. Call this before [#join], from any thread but the loop.
-    void restoring(Optional<SnapshotCut> cut) {
-        loop.submit(() -> saved = cut);
+    /// Restores the replication history of the loaded files. The data stays as it is, and no replica gets it, until the bus has
+    /// decided the node's role. Call this before the bus starts, from any thread but the loop.
+    ///
+    /// @return what the bus must know before it answers other nodes
+    HostStatus restore(Optional<SnapshotCut> cut) {
+        loop.submit(() -> {
+            cut.ifPresent(saved -> replication.restore(saved, false));
+            replication.awaitRole();
+            guards.pauseForRecovery(true);
+        });
+        return cut.map(saved -> HostStatus.primary(saved.offset(), saved.id().stamp()))
+                .orElse(HostStatus.primary(0, HistoryStamp.NONE));
     }
 
     void join(ClusterMember seat) {
         member = seat;
-        if (seat.view().isPrimary()) {
-            restore(true);
-        }
-        claimLoadedSlots(seat);
     }
 
-    private void claimLoadedSlots(ClusterMember seat) {
+    /// The bus decides what happens to keys of slots that this node does not own. Those of whole-slot migrations are deleted anyway.
+    private void reportKeys(ClusterMember seat) {
+        keysToReport = false;
         ClusterView view = seat.view();
         SlotSet moving = keyspace.moving().slots();
-        // What a move has left in slots of other nodes is deleted, and not opened for import.
-        IntUnaryOperator keys =
-                slot ->
-                        moving.contains(slot) && view.ownerOf(slot) != null
-                                ? 0
-                                : keyspace.slotSize(slot);
-        for (ClusterCommand claim : LoadedSlots.claims(view, keys)) {
-            LOG.warn("keys were loaded of slots that are not mine claim={}", claim);
-            if (seat.execute(claim) instanceof CommandResult.Refused(String text)) {
-                LOG.error("claim of slots refused reason=\"{}\" claim={}", text, claim);
+        var found = SlotSet.builder();
+        for (int slot = 0; slot < Slot.COUNT; slot++) {
+            boolean deletedAnyway = moving.contains(slot) && view.ownerOf(slot) != null;
+            if (!deletedAnyway && !view.isMine(slot) && keyspace.slotSize(slot) > 0) {
+                found.add(slot);
             }
         }
+        seat.bus().keysFound(found.build());
     }
 
-    /// Hands the history of the loaded data set to replication, which needs to know the node's role.
-    private void restore(boolean asPrimary) {
-        saved.ifPresent(cut -> replication.restore(cut, asPrimary));
-        saved = Optional.empty();
+    /// {@return whether another node may have data of this shard, with which ours may have to be compared after a restart}
+    private static boolean hasShardPeers(ClusterView view) {
+        NodeView me = view.me();
+        for (NodeView node : view.nodes().values()) {
+            if (me.id().equals(node.primary())
+                    || (!node.id().equals(me.id())
+                            && Objects.equals(node.shardId(), me.shardId()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Tells the bus where replication stands. Called once per tick, and when any of it has changed.
@@ -133,7 +142,13 @@ final class ClusterOrders implements ClusterMember.Orders {
         }
         NodeId following = primary;
         if (following == null) {
-            seat.report(HostStatus.primary(replication.log().offset()));
+            if (keysToReport) {
+                reportKeys(seat);
+            }
+            replication.keepBacklog(hasShardPeers(seat.view()));
+            seat.report(
+                    HostStatus.primary(
+                            replication.log().offset(), replication.historyId().stamp()));
             return;
         }
         HostStatus.Link link = link();
@@ -145,7 +160,8 @@ final class ClusterOrders implements ClusterMember.Orders {
                         link == HostStatus.Link.UP
                                 ? replication.linkHeardMs()
                                 : replication.linkDownSinceMs(),
-                        !keyspace.moving().slots().isEmpty()));
+                        !keyspace.moving().slots().isEmpty(),
+                        replication.historyId().stamp()));
     }
 
     private HostStatus.Link link() {
@@ -203,18 +219,24 @@ final class ClusterOrders implements ClusterMember.Orders {
         LOG.info(
                 "replicating from node={} addr={}:{} full_sync={}", newPrimary, ip, port, fullSync);
         primary = newPrimary;
-        restore(false);
+        guards.pauseForRecovery(false);
         replication.follow(newPrimary, ip, port, !fullSync);
         report();
         retryHeld.run();
     }
 
     @Override
-    public void becomePrimary() {
+    public void becomePrimary(HistoryStamp stamp) {
         LOG.info("promoted by the cluster offset={}", replication.log().offset());
+        beginHistory(stamp);
+    }
+
+    @Override
+    public void beginHistory(HistoryStamp stamp) {
         primary = null;
-        restore(true);
-        replication.promote();
+        keysToReport = true;
+        replication.lead(stamp);
+        guards.pauseForRecovery(false);
         report();
         retryHeld.run();
     }

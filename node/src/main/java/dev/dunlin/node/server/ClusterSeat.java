@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import dev.dunlin.clusterbus.BusConfig;
 import dev.dunlin.clusterbus.engine.EngineConfig;
+import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.clusterbus.transport.BusTransport;
 import dev.dunlin.node.cluster.AnnouncedIp;
@@ -13,7 +14,9 @@ import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.network.Network;
+import dev.dunlin.node.replication.SnapshotCut;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,7 +62,10 @@ final class ClusterSeat implements AutoCloseable {
     }
 
     /// Starts the bus.
-    void take() throws IOException, NodesConfException {
+    ///
+    /// @param loaded the replication history that the loaded files contain
+    void take(Optional<SnapshotCut> loaded) throws IOException, NodesConfException {
+        HostStatus status = orders.restore(loaded);
         String name = settings.get(Directives.CLUSTER_ANNOUNCE_IP);
         String ip = AnnouncedIp.ofSystem().find(name);
         BusConfig config = BusSettings.read(settings, network, ip);
@@ -69,6 +75,7 @@ final class ClusterSeat implements AutoCloseable {
                         () -> settings.get(NetworkDirectives.TLS_REPLICATION),
                         BusTransport.nio(),
                         orders,
+                        status,
                         loop.clock(),
                         loop::idleMs);
         loop.submit(() -> {

@@ -442,8 +442,7 @@ public final class Node implements AutoCloseable, NodeServices {
     /// Connects the node to its cluster or to its primary, if it has one, once its data is loaded. Any thread but the loop.
     private void takePlace(Optional<SnapshotCut> cut) throws IOException, NodesConfException {
         if (clustered) {
-            clusterOrders.restoring(cut);
-            seat.take();
+            seat.take(cut);
             loop.submit(this::started);
         } else {
             loop.submit(() -> {

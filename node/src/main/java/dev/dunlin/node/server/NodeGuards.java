@@ -47,6 +47,7 @@ final class NodeGuards implements Guards, ServingGate {
     private boolean onlyWritesPaused;
     private long writesPausedUntilMs;
     private boolean pausedForShutdown;
+    private boolean pausedForRecovery;
 
     /// When a client was last redirected to the owner of a slot.
     private long redirectedMs;
@@ -87,6 +88,11 @@ final class NodeGuards implements Guards, ServingGate {
         pausedForShutdown = paused;
     }
 
+    /// Pauses writes until the cluster has decided whether the loaded data is the newest of its shard.
+    void pauseForRecovery(boolean paused) {
+        pausedForRecovery = paused;
+    }
+
     /// {@return when a client last asked here for a slot of another node; 0 for never}
     long redirectedMs() {
         return redirectedMs;
@@ -94,7 +100,10 @@ final class NodeGuards implements Guards, ServingGate {
 
     /// {@return whether nothing may change the data now, not even expiry}
     boolean isPaused(long nowMs) {
-        return pausedUntilMs > nowMs || writesPausedUntilMs > nowMs || pausedForShutdown;
+        return pausedUntilMs > nowMs
+                || writesPausedUntilMs > nowMs
+                || pausedForShutdown
+                || pausedForRecovery;
     }
 
     @Override
@@ -128,6 +137,7 @@ final class NodeGuards implements Guards, ServingGate {
         long nowMs = ctx.clockMs();
         if (pausedUntilMs > nowMs
                 || writesPausedUntilMs > nowMs
+                || pausedForRecovery
                 || (pausedForShutdown && isPrimary())) {
             // In Redis even CLIENT UNPAUSE has to wait until the pause is over, so
             // a pause cannot be ended early.

@@ -10,12 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A data set is loaded into a cluster whose nodes.conf disagrees about its slots. redis-server shows what should happen.
+/// A data set is loaded into a cluster whose nodes.conf disagrees about its slots. redis-server shows what should happen where
+/// both do the same.
 @Timeout(120)
 class LoadedSlotsTest {
     private static final String OTHER = "0123456789abcdef0123456789abcdef01234567";
@@ -63,11 +65,10 @@ class LoadedSlotsTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void givenKeysOfSlotsThatAnotherOwns_whenStarted_thenTheyAreImporting(Kind kind)
-            throws Exception {
-        try (var server = withData(kind)) {
+    /// Redis marks such slots as importing, from where `redis-cli --cluster fix` brings deleted keys back.
+    @Test
+    void givenKeysOfSlotsThatAnotherOwns_whenStarted_thenTheyAreDeleted() throws Exception {
+        try (var server = withData(Kind.DUNLIN)) {
             Path file = server.home().resolve("nodes.conf");
             String mine = Files.readString(file).replace(" connected 0-16383", " connected");
             Files.writeString(
@@ -75,14 +76,8 @@ class LoadedSlotsTest {
             server.start();
             TestNodes.await("it serves", 30, server::answers);
 
-            TestNodes.await("they are open", 30, () -> mySlots(server).size() == SLOTS.size());
-            assertThat(mySlots(server))
-                    .containsExactlyElementsOf(
-                            SLOTS.stream()
-                                    .map(s -> "[" + s + "-<-" + OTHER + "]")
-                                    .sorted()
-                                    .toList());
-            assertThat(server.ask("DBSIZE")).isEqualTo(":4");
+            TestNodes.await("they are gone", 30, () -> server.ask("DBSIZE").equals(":0"));
+            assertThat(mySlots(server)).isEmpty();
         }
     }
 }

@@ -3,4 +3,4 @@ package dev.dunlin.clusterbus.wire.ext;
 
 /// One extension of a PING, PONG or MEET.
 public sealed interface PingExtension
-        permits HostnameExt, HumanNodenameExt, ForgottenNodeExt, ShardIdExt {}
+        permits HostnameExt, HumanNodenameExt, ForgottenNodeExt, ShardIdExt, HistoryExt {}

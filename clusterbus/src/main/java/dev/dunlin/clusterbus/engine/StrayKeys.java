@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.engine;
+
+import dev.dunlin.clusterbus.model.SlotSet;
+
+/// Decides what a node that begins to be a primary does with keys of slots that it does not own.
+///
+/// - Keys from a file are deleted unless the slot is marked as importing. The file is older than the slot's migration, and the
+///   keys may have been changed or deleted since.
+/// - The same holds for a replica whose primary lost the slot while replication was down.
+/// - Any other keys of a replica were being imported by its primary, so the slot is marked as importing.
+/// - Slots without an owner are taken only if no other node has slots. That is how a data set gets into a new cluster.
+final class StrayKeys {
+    private final Core core;
+
+    /// Whether the data is as it was loaded, without the primary's later deletions.
+    private boolean fromFile = true;
+
+    /// Slots that our primary has lost, and whose keys it may not have deleted here yet.
+    private SlotSet lost = SlotSet.EMPTY;
+
+    private long lostAtMs;
+
+    StrayKeys(Core core) {
+        this.core = core;
+    }
+
+    void lostByPrimary(SlotSet slots) {
+        lost = lost.union(slots);
+        lostAtMs = core.nowMs;
+    }
+
+    /// The host has reported a new [Core#status].
+    void statusChanged() {
+        if (core.status.link() == HostStatus.Link.UP) {
+            fromFile = false;
+            if (core.status.sinceMs() > lostAtMs + core.config.nodeTimeoutMs()) {
+                lost = SlotSet.EMPTY;
+            }
+        }
+    }
+
+    /// Our data set has keys in `slots`.
+    void found(SlotSet slots) {
+        Node myself = core.myself();
+        if (!myself.isPrimary()) {
+            return;
+        }
+        boolean newCluster = core.table.voters() == (myself.isVoter() ? 1 : 0);
+        var stale = SlotSet.builder();
+        for (int slot = slots.next(0); slot >= 0; slot = slots.next(slot + 1)) {
+            Node owner = core.table.owner(slot);
+            if (owner == myself || core.table.importing.containsKey(slot)) {
+                continue;
+            }
+            if (owner == null && newCluster) {
+                core.table.bind(slot, myself);
+                changed();
+            } else if (owner == null || fromFile || lost.contains(slot)) {
+                stale.add(slot);
+            } else {
+                core.table.importing.put(slot, owner);
+                changed();
+            }
+        }
+        SlotSet dropped = stale.build();
+        if (!dropped.isEmpty()) {
+            core.warn("deleting stale keys of slots that this node does not own slots=" + dropped);
+            core.outbox.host(new Effect.DropSlotKeys(dropped));
+        }
+        fromFile = false;
+        lost = SlotSet.EMPTY;
+    }
+
+    private void changed() {
+        core.outbox.saveAndSync();
+        core.topologyChanged();
+    }
+}

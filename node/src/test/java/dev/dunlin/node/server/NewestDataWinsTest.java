@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.node.server.ServerProcess.Kind;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// A primary comes back with less data than its replica has. It is the only primary, so no election can happen while it is down.
+@Timeout(120)
+class NewestDataWinsTest {
+    private static final int KEYS = 100;
+
+    @TempDir private Path dir;
+    private final List<ServerProcess> servers = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        servers.forEach(ServerProcess::close);
+    }
+
+    private ServerProcess start(Kind kind) throws Exception {
+        var server = new ServerProcess(kind, dir, 15_000);
+        servers.add(server);
+        return server;
+    }
+
+    /// Forms the shard. The primary's dump has the old keys; it has since deleted them and written the new ones.
+    private static void form(ServerProcess primary, ServerProcess replica) {
+        TestNodes.await("both answer", 60, () -> primary.answers() && replica.answers());
+        primary.ask("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+        replica.ask("CLUSTER", "MEET", "127.0.0.1", Integer.toString(primary.port()));
+        TestNodes.await(
+                "it follows",
+                30,
+                () -> replica.ask("CLUSTER", "REPLICATE", primary.id()).equals("+OK"));
+        TestNodes.await(
+                "the shard is whole",
+                30,
+                () ->
+                        serves(primary)
+                                && replica.info("master_link_status").equals("up")
+                                && primary.ask("CLUSTER", "NODES").contains("slave"));
+        try (var client = new RawConnection(primary.port())) {
+            for (int i = 0; i < KEYS; i++) {
+                client.call("SET", "old" + i, "v");
+            }
+            assertThat(client.call("SAVE")).isEqualTo("+OK");
+            for (int i = 0; i < KEYS; i++) {
+                client.call("DEL", "old" + i);
+                client.call("SET", "new" + i, "v" + i);
+            }
+            assertThat(client.call("WAIT", "1", "10000")).isEqualTo(":1");
+        }
+    }
+
+    private static boolean serves(ServerProcess server) {
+        return server.answers() && server.ask("EXISTS", "any").equals(":0");
+    }
+
+    private static void assertNewKeysOnly(ServerProcess server) {
+        try (var client = new RawConnection(server.port())) {
+            client.call("READONLY");
+            for (int i = 0; i < KEYS; i++) {
+                assertThat(client.call("GET", "new" + i)).isEqualTo("$v" + i);
+            }
+            assertThat(client.call("DBSIZE")).isEqualTo(":" + KEYS);
+        }
+    }
+
+    private static void assertTakesOver(ServerProcess replica, ServerProcess former) {
+        TestNodes.await("one of them serves", 60, () -> serves(replica) || serves(former));
+        assertThat(serves(replica)).as(former.log()).isTrue();
+        assertNewKeysOnly(replica);
+        TestNodes.await(
+                "the former primary follows",
+                30,
+                () -> former.info("master_link_status").equals("up"));
+        TestNodes.await(
+                "it has caught up",
+                30,
+                () -> former.info("master_repl_offset").equals(replica.info("master_repl_offset")));
+        assertNewKeysOnly(former);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void givenAnOldDump_whenThePrimaryIsKilledAndRestarted_thenItsReplicaTakesOver(Kind kind)
+            throws Exception {
+        ServerProcess primary = start(Kind.DUNLIN);
+        ServerProcess replica = start(kind);
+        form(primary, replica);
+
+        primary.kill();
+        primary.start();
+
+        assertTakesOver(replica, primary);
+    }
+
+    @Test
+    void
+            givenAFrozenReplica_whenThePrimaryRestartsEmpty_thenItRefusesClientsAndSyncsUntilThatAnswers()
+                    throws Exception {
+        ServerProcess primary = start(Kind.DUNLIN);
+        ServerProcess replica = start(Kind.DUNLIN);
+        form(primary, replica);
+        replica.freeze(true);
+        primary.kill();
+        Files.delete(primary.home().resolve("dump.rdb"));
+
+        primary.start();
+
+        TestNodes.await(
+                "it waits",
+                60,
+                () -> primary.log().contains("waiting for a node that may have newer data"));
+        assertThat(primary.ask("SET", "k", "v")).startsWith("-CLUSTERDOWN");
+        assertThat(primary.ask("PSYNC", "?", "-1")).startsWith("-NOMASTERLINK");
+        assertThat(primary.ask("CLUSTER", "INFO")).contains("cluster_state:fail");
+        replica.freeze(false);
+        assertTakesOver(replica, primary);
+    }
+
+    @Test
+    void givenTheNewerDumpOnTheReplica_whenBothAreKilledAndRestarted_thenThatDumpWins()
+            throws Exception {
+        ServerProcess primary = start(Kind.DUNLIN);
+        ServerProcess replica = start(Kind.DUNLIN);
+        form(primary, replica);
+        assertThat(replica.ask("SAVE")).isEqualTo("+OK");
+
+        servers.forEach(ServerProcess::kill);
+        servers.forEach(ServerProcess::start);
+
+        assertTakesOver(replica, primary);
+    }
+
+    @Test
+    void givenATargetWhoseReplicaIsDisconnected_whenSlotsAreMigratedToIt_thenTheSourceKeepsThem()
+            throws Exception {
+        ServerProcess target = start(Kind.DUNLIN);
+        ServerProcess replica = start(Kind.DUNLIN);
+        ServerProcess source = start(Kind.DUNLIN);
+        form(target, replica);
+        TestNodes.await("the source answers", 60, source::answers);
+        source.ask("CLUSTER", "MEET", "127.0.0.1", Integer.toString(target.port()));
+        TestNodes.await(
+                "they know each other",
+                30,
+                () ->
+                        source.ask("CLUSTER", "NODES").contains("0-16383")
+                                && target.ask("CLUSTER", "NODES").contains(source.id()));
+        assertThat(
+                        target.ask(
+                                "CLUSTER",
+                                "MIGRATESLOTS",
+                                "SLOTSRANGE",
+                                "3300",
+                                "3300",
+                                "NODE",
+                                source.id()))
+                .isEqualTo("+OK");
+        TestNodes.await(
+                "the source has the slot", 30, () -> source.ask("SET", "b", "kept").equals("+OK"));
+        replica.ask("CONFIG", "SET", "masteruser", "nobody", "masterauth", "wrong");
+        replica.ask("CLIENT", "KILL", "TYPE", "master");
+        TestNodes.await("the link is down", 30, () -> target.info("connected_slaves").equals("0"));
+
+        assertThat(
+                        source.ask(
+                                "CLUSTER",
+                                "MIGRATESLOTS",
+                                "SLOTSRANGE",
+                                "3300",
+                                "3300",
+                                "NODE",
+                                target.id()))
+                .isEqualTo("+OK");
+
+        TestNodes.await(
+                "the migration fails",
+                30,
+                () ->
+                        source.ask("CLUSTER", "GETSLOTMIGRATIONS")
+                                .contains("Replicas of the target node"));
+        assertThat(source.ask("GET", "b")).isEqualTo("$kept");
+    }
+}
