@@ -14,7 +14,7 @@ import java.util.List;
 /// that of every other node of its shard. If a replica is ahead, the primary declares itself failed, and an ordinary election follows.
 /// Once it has heard from all, it nominates the replica with the newest data, which then stands even if it has restarted too.
 ///
-/// Legal transitions: `recovering -> serving` with a lease, when no replica is ahead; `recovering -> replica` by losing its slots.
+/// Legal transitions: `recovering -> primary` when no replica is ahead; `recovering -> replica` by losing its slots.
 final class Recovery {
     /// How many node timeouts a silent node is waited for. It may be frozen or cut off, and have all data in its memory. A node whose
     /// process is gone gets one node timeout.
@@ -68,7 +68,7 @@ final class Recovery {
             stepDown(newest, awaited == null);
         } else if (awaited != null) {
             logWait(awaited);
-        } else if (lease.held()) {
+        } else {
             resume();
         }
     }

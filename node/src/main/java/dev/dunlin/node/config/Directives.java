@@ -219,7 +219,7 @@ public final class Directives {
     public static final Setting<Long> REPL_BACKLOG_BYTES = REPLICATION.mutable("repl-backlog-size", memory(1), 1L << 20,
             "bytes of the log kept for replicas that come back; at least 16kb are kept");
     public static final Setting<Long> REPL_BACKLOG_TTL = REPLICATION.mutable("repl-backlog-ttl", longInteger(0, Long.MAX_VALUE), 3600L,
-            "seconds after the last replica has gone until the backlog is freed; 0 for never");
+            "seconds after the last replica has gone until the backlog is freed; 0 for never. In a cluster it is kept while the shard has other nodes");
     public static final Setting<Integer> REPL_TIMEOUT = REPLICATION.mutable("repl-timeout", integer(1, MAX), 60,
             "seconds without a sign of life after which a replication link is closed");
     public static final Setting<Integer> REPL_PING_REPLICA_PERIOD = REPLICATION.mutable("repl-ping-replica-period", integer(1, MAX), 10,
