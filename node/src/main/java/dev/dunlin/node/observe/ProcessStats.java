@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
+import dev.dunlin.node.offheap.NativeRegion;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,8 +15,6 @@ import java.util.regex.Pattern;
 public final class ProcessStats {
     /// Linux reports processor time in units of 1/100 s on every architecture.
     private static final double TICKS_PER_SECOND = 100;
-
-    private static final long PAGE_BYTES = 4096;
 
     private static final String OPEN_FILES = "Max open files";
     private static final Pattern SPACE = Pattern.compile("\\s+");
@@ -32,7 +31,9 @@ public final class ProcessStats {
     /// {@return bytes of the process that are in memory}
     public static long residentBytes() {
         List<String> fields = words(Path.of("/proc/self/statm"));
-        return fields.size() > 1 ? Long.parseLong(fields.get(1)) * PAGE_BYTES : 0;
+        return fields.size() > 1
+                ? Long.parseLong(fields.get(1)) * NativeRegion.SYSTEM_PAGE_BYTES
+                : 0;
     }
 
     /// {@return the machine's memory in bytes}

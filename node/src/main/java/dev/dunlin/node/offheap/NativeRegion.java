@@ -19,6 +19,10 @@ public final class NativeRegion implements AutoCloseable {
     private static final CLibrary.Function MUNMAP = CLibrary.function("munmap");
     private static final CLibrary.Function MADVISE = CLibrary.function("madvise");
 
+    /// The kernel's page size: 4 KiB on x86-64, and 4, 16 or 64 KiB on arm64.
+    public static final int SYSTEM_PAGE_BYTES =
+            (int) CLibrary.function("getpagesize").call(0, 0, 0);
+
     private final long address;
     private final long bytes;
     private boolean closed;
@@ -54,9 +58,12 @@ public final class NativeRegion implements AutoCloseable {
         return bytes;
     }
 
-    /// Gives the pages of a page-aligned range back to the system; they read as zero when touched again (on Linux).
-    public void release(long fromAddress, long rangeBytes) {
-        MADVISE.call(fromAddress, rangeBytes, MADV_DONTNEED);
+    /// Gives pages back to the system; they read as zero when touched again (on Linux). Both ends of the range must be multiples of
+    /// [#SYSTEM_PAGE_BYTES], because the kernel rounds the length up.
+    ///
+    /// @return false if the system refused, as it does for locked memory
+    boolean release(long fromAddress, long rangeBytes) {
+        return (int) MADVISE.call(fromAddress, rangeBytes, MADV_DONTNEED) == 0;
     }
 
     /// Says whether the system should use huge pages for what is touched next in a page-aligned range. Only Linux does; a refusal costs speed only.

@@ -4,8 +4,12 @@ package dev.dunlin.node.offheap;
 import java.util.BitSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Runs of 4 KiB pages within a [NativeRegion]: best fit, neighbours joined when freed.
+///
+/// The kernel's pages may be larger. One of those is given back only when all of it is free.
 ///
 /// Only whole slabs and large blocks are allocated here, so `TreeMap` and `TreeSet` are not on any hot path.
 ///
@@ -13,10 +17,20 @@ import java.util.TreeSet;
 final class PageAllocator {
     static final int PAGE_BYTES = 4096;
 
+    private static final Logger LOG = LoggerFactory.getLogger(PageAllocator.class);
+
     /// Free runs of at least this many pages are given back to the system immediately; shorter ones are kept for reuse.
     private static final int RELEASE_PAGES_MIN = 64;
 
+    /// See [NativeRegion#release].
+    @FunctionalInterface
+    interface Kernel {
+        boolean release(long address, long bytes);
+    }
+
     private final NativeRegion region;
+    private final Kernel kernel;
+    private final int systemPageBytes;
     private final HugePages hugePages;
     private final int pagesMax;
     private final TreeMap<Integer, Integer> freeByStart = new TreeMap<>();
@@ -35,8 +49,16 @@ final class PageAllocator {
     /// The start of the last run that [#releaseFree] has looked at, -1 before the first.
     private int released = -1;
 
+    private boolean refusalLogged;
+
     PageAllocator(NativeRegion region) {
+        this(region, NativeRegion.SYSTEM_PAGE_BYTES, region::release);
+    }
+
+    PageAllocator(NativeRegion region, int systemPageBytes, Kernel kernel) {
         this.region = region;
+        this.systemPageBytes = systemPageBytes;
+        this.kernel = kernel;
         this.hugePages = new HugePages(region.address(), region.bytes(), region::preferHugePages);
         this.pagesMax = (int) Math.min(Integer.MAX_VALUE, region.bytes() / PAGE_BYTES);
         // Page 0 is never handed out, so that reference 0 can mean "none".
@@ -92,7 +114,10 @@ final class PageAllocator {
         }
         addFree(from, to - from);
         if (to - from >= RELEASE_PAGES_MIN) {
-            release(heldFrom, heldTo - heldFrom);
+            // A system page at the edge of a neighbour may have become free only now.
+            release(
+                    Math.max(roundDown(heldFrom), roundUp(from)),
+                    Math.min(roundUp(heldTo), roundDown(to)));
         }
     }
 
@@ -104,14 +129,14 @@ final class PageAllocator {
         for (var run = freeByStart.higherEntry(released);
                 run != null;
                 run = freeByStart.higherEntry(released)) {
-            int start = run.getKey();
-            int pages = run.getValue();
-            released = start;
-            int held = resident.nextSetBit(start);
-            if (held < 0 || held >= start + pages) {
+            released = run.getKey();
+            int from = roundUp(released);
+            int to = roundDown(released + run.getValue());
+            int held = resident.nextSetBit(from);
+            if (held < 0 || held >= to) {
                 continue;
             }
-            release(start, pages);
+            release(from, to);
             if (--left == 0) {
                 return false;
             }
@@ -133,11 +158,30 @@ final class PageAllocator {
         }
     }
 
-    private void release(int start, int pages) {
-        hugePages.released(address(start), address(start + pages));
-        region.release(address(start), (long) pages * PAGE_BYTES);
-        for (int page = resident.nextSetBit(start);
-                page >= 0 && page < start + pages;
+    /// {@return the nearest page at or before this one at which a system page begins}
+    private int roundDown(int page) {
+        return page - (int) (address(page) % systemPageBytes / PAGE_BYTES);
+    }
+
+    private int roundUp(int page) {
+        return roundDown(page + systemPageBytes / PAGE_BYTES - 1);
+    }
+
+    private void release(int from, int to) {
+        if (from >= to) {
+            return;
+        }
+        hugePages.released(address(from), address(to));
+        if (!kernel.release(address(from), address(to) - address(from))) {
+            if (!refusalLogged) {
+                refusalLogged = true;
+                LOG.warn(
+                        "madvise failed: freed memory stays resident and is reused; check whether the process's memory is locked");
+            }
+            return;
+        }
+        for (int page = resident.nextSetBit(from);
+                page >= 0 && page < to;
                 page = resident.nextSetBit(page + 1)) {
             resident.clear(page);
             residentPages--;
