@@ -79,7 +79,7 @@ class_cache() {
   # A cache fits one Java, one set of jars and the options that it was recorded with.
   sums=
   ! is_package || sums=$root/lib/SHA256SUMS
-  sum=$(cksum "$java_home/release" "$root/$program" "$root/bin/lib/node.options" ${sums:+"$sums"} | cksum)
+  sum=$(cksum "$java_home/release" "$root/$program" "$root/bin/lib/java.sh" "$root/bin/lib/node.options" ${sums:+"$sums"} | cksum)
   cache=$own_cache/$program-${sum%% *}.aot
   if ! is_current && [ ! -w "$own_cache" ]; then
     # A cache is code, so root must not take it from the home of whoever called sudo.
@@ -114,7 +114,11 @@ record_cache() (
   # Each takes about 45 MB. Two others stay, for those who switch between versions.
   # shellcheck disable=SC2012
   ls -t "$stem"-*.aot 2>/dev/null | tail -n +3 | while IFS= read -r old; do rm -f "$old"; done
-  if ! "$java_home/bin/java" -XX:AOTCacheOutput="$stem.new" -Xlog:aot=off -Xlog:cds=off -cp "$class_path" "$@" </dev/null >"$stem.log" 2>&1 ||
+  # No machine code: the JVM would run it unchecked on a CPU with fewer features, once the disk or image gets there (JDK-8350209).
+  # A later Java may have dropped these diagnostic options.
+  portable="-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching"
+  # shellcheck disable=SC2086
+  if ! "$java_home/bin/java" -XX:AOTCacheOutput="$stem.new" $portable -Xlog:aot=off -Xlog:cds=off -cp "$class_path" "$@" </dev/null >"$stem.log" 2>&1 ||
     ! mv "$stem.new" "$cache"; then
     echo "$program: no class cache, so starts take longer. The reason is in $stem.log; to try again, remove $cache" >&2
     touch "$cache"

@@ -30,7 +30,7 @@ class LaunchersTest {
                 cat >jre/bin/java <<'EOF'
                 #!/bin/sh
                 case $1 in
-                  -XX:AOTCacheOutput=*) printf x >>~/recordings; [ ! -e ~/broken ] && echo classes >"${1#*=}" ;;
+                  -XX:AOTCacheOutput=*) printf x >>~/recordings; [ ! -e ~/broken ] && echo "$@" >"${1#*=}" ;;
                   *) printf '<%s>' "$@" ;;
                 esac
                 EOF
@@ -67,6 +67,12 @@ class LaunchersTest {
         shell.run("echo 'JAVA_VERSION=\"28\"' >jre/release; " + START);
         shell.run("echo -Xss1m >>a*/bin/lib/node.options; " + START);
         assertThat(temp.resolve("recordings")).hasSize(4);
+    }
+
+    @Test
+    void givenAClassCache_whenItIsRecorded_thenItGetsNoMachineCodeOfThisCpu() throws Exception {
+        assertThat(shell.run(START + " >/dev/null; cat a*/node/target/*.aot"))
+                .contains("-XX:-AOTAdapterCaching", "-XX:-AOTStubCaching");
     }
 
     @Test
