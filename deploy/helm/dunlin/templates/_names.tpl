@@ -93,10 +93,11 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 app.kubernetes.io/part-of: dunlin
 {{- end -}}
 
-{{/* The annotation of objects that stay when the number of shards is lowered: see cluster.keepRemovedShards. */}}
+{{/* The annotations of objects that stay when the number of shards is lowered: see cluster.keepRemovedShards. Argo CD ignores Helm's when it prunes. */}}
 {{- define "dunlin.keep" -}}
 {{- if .Values.cluster.keepRemovedShards }}
 helm.sh/resource-policy: keep
+argocd.argoproj.io/sync-options: Prune=false
 {{- end }}
 {{- end -}}
 

@@ -494,6 +494,17 @@ class ChartTest {
     }
 
     @Test
+    void givenObjectsThatHelmKeeps_whenRendered_thenArgoCdDoesNotPruneThem()
+            throws JsonProcessingException {
+        assertThat(Chart.rendered(DEFAULT).objects())
+                .filteredOn(ChartTest::isKept)
+                .isNotEmpty()
+                .allSatisfy(object ->
+                        assertThat(object.getMetadata().getAnnotations())
+                                .containsEntry("argocd.argoproj.io/sync-options", "Prune=false"));
+    }
+
+    @Test
     void givenTheSmallestValues_whenRendered_thenNothingOptionalIsThere()
             throws JsonProcessingException {
         Chart chart = Chart.rendered(SMALLEST);
