@@ -44,6 +44,9 @@ public interface NodeServices {
     /// {@return the part that moves slots to and from other nodes}
     SlotMigrations slotMigrations();
 
+    /// {@return whether the node can keep a migrated key that it has just built, without evicting}
+    boolean hasRoomForMigratedKey(long payloadBytes);
+
     /// {@return the node's membership in its cluster; null without a cluster, and until the node has joined it}
     @Nullable ClusterMember cluster();
 

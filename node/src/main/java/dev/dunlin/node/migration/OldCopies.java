@@ -106,6 +106,19 @@ final class OldCopies {
         });
     }
 
+    /// Deletes a slice now, because memory is short. {@return false when there is nothing to delete}
+    boolean deleteSlice() {
+        ClusterView now = view.get();
+        SlotSet idle = keyspace.moving().slots().minus(inUse.get());
+        for (int slot = idle.next(0); slot >= 0 && now != null; slot = idle.next(slot + 1)) {
+            if (keyspace.slotSize(slot) > 0 && !now.isMine(slot) && now.ownerOf(slot) != null) {
+                deleteSome(slot);
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// Deletes all keys of a slot at once, because an operator opens it for others.
     void deleteNow(int slot) {
         while (keyspace.slotSize(slot) > 0) {

@@ -151,6 +151,22 @@ public final class SlotMoves implements SlotMigrations {
         return senders.holds(client, command, args);
     }
 
+    /// Frees memory in place of an eviction: fails the migrations to this node, and deletes some keys of slots that another node owns.
+    ///
+    /// @return false when there are no such keys
+    public boolean dropCopies() {
+        if (context.keyspace().moving().slots().isEmpty() || context.isBusy()) {
+            return false;
+        }
+        receivers.outOfMemory();
+        return oldCopies.deleteSlice();
+    }
+
+    /// {@return whether this client is the source of an import that [#dropCopies] has failed}
+    public boolean wasRefusedForMemory(Client client) {
+        return receivers.wasRefusedForMemory(client);
+    }
+
     /// A client has disconnected. If it has sent slots, the move is over.
     public void clientGone(Client client) {
         receivers.clientGone(client);

@@ -20,7 +20,9 @@ import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,8 @@ final class SlotReceivers {
     private static final long REPLICAS_MS_MAX = 10_000;
 
     private static final long REPLICAS_REST_MS_MAX = 1000;
+
+    private static final long LONG_VALUE_BYTES = 4 << 20;
 
     private static final String LOST_SOURCE =
             "Connection lost to source. Check CLUSTER GETSLOTMIGRATIONS on the source node for more"
@@ -56,6 +60,9 @@ final class SlotReceivers {
     private final MoveLog log;
     private final OldCopies oldCopies;
     private final List<SlotReceiver> receivers = new ArrayList<>();
+
+    /// The sources whose imports [#outOfMemory] has failed, until they disconnect.
+    private final Set<Client> refusedForMemory = new HashSet<>();
 
     SlotReceivers(
             NodeLoop loop,
@@ -161,7 +168,7 @@ final class SlotReceivers {
     private SlotReceiver require(Client client) {
         SlotReceiver receiver = find(client);
         if (receiver == null || !receiver.rules().keepsCopies()) {
-            throw new CommandException(NO_SOURCE);
+            throw new CommandException(wasRefusedForMemory(client) ? RespError.OOM : NO_SOURCE);
         }
         return receiver;
     }
@@ -237,10 +244,30 @@ final class SlotReceivers {
     }
 
     void clientGone(Client client) {
+        refusedForMemory.remove(client);
         SlotReceiver receiver = find(client);
         if (receiver != null) {
             receiver.rules().fail(LOST_SOURCE);
         }
+    }
+
+    /// Fails all imports. A connection on which a long value is arriving is closed, because that takes memory too.
+    void outOfMemory() {
+        for (SlotReceiver receiver : List.copyOf(receivers)) {
+            if (receiver.rules().keepsCopies()) {
+                receiver.rules()
+                        .fail("OOM: the target node reached maxmemory during the slot import");
+                receiver.progress(loop.nowMs());
+                refusedForMemory.add(receiver.client());
+                if (receiver.client().link().queryBufferBytes() > LONG_VALUE_BYTES) {
+                    loop.submit(receiver.client().link()::close);
+                }
+            }
+        }
+    }
+
+    boolean wasRefusedForMemory(Client client) {
+        return !refusedForMemory.isEmpty() && refusedForMemory.contains(client);
     }
 
     void fail(String reason) {

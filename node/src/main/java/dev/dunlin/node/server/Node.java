@@ -286,6 +286,7 @@ public final class Node implements AutoCloseable, NodeServices {
                         log,
                         clientMemory,
                         this::mayEvict,
+                        slotMoves::dropCopies,
                         replication::endOfTurn);
         defragmentation =
                 new Defragmentation(loop, settings, keyspace, stats, observation.latency());
@@ -778,6 +779,11 @@ public final class Node implements AutoCloseable, NodeServices {
     }
 
     @Override
+    public boolean hasRoomForMigratedKey(long payloadBytes) {
+        return memoryLimit.hasRoomForMigratedKey(payloadBytes);
+    }
+
+    @Override
     public Collection<Client> clients() {
         if (replication.linkState() != LinkState.CONNECTED) {
             return clients.all();
@@ -918,6 +924,11 @@ public final class Node implements AutoCloseable, NodeServices {
         @Override
         public boolean makeRoom() {
             return memoryLimit.makeRoom();
+        }
+
+        @Override
+        public boolean wasRefusedForMemory(Client client) {
+            return slotMoves.wasRefusedForMemory(client);
         }
 
         @Override

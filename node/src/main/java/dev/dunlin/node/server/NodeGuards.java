@@ -200,6 +200,9 @@ final class NodeGuards implements Guards, ServingGate {
         if (seat != null && command.concernsKeys()) {
             RespError redirect = routing.refusal(ctx, seat, client, command, args);
             if (redirect != null) {
+                if (state.wasRefusedForMemory(client)) {
+                    return RespError.OOM;
+                }
                 if (redirect.prefix().equals(MOVED)) {
                     redirectedMs = ctx.clockMs();
                 }

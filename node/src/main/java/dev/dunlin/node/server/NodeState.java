@@ -42,6 +42,9 @@ interface NodeState {
     /// @return false when no room can be made
     boolean makeRoom();
 
+    /// {@return whether the client is the source of a slot migration that has failed because this node is full}
+    boolean wasRefusedForMemory(Client client);
+
     /// {@return whether a key that the command names is on its way to another node}
     boolean touchesKeysUnderWay(Client client, Command command, Args args);
 }

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 ///                deleted data that a running snapshot still has to write
 /// ```
 ///
-/// Deleted data that still takes memory is freed first, so that no key is evicted for memory that becomes free anyway.
+/// Deleted data that still takes memory is freed first, so that no key is evicted for memory that becomes free anyway. The copies
+/// of a slot migration go next: their owner still has these keys, so the migration fails and nothing is lost.
 ///
 /// Thread: owned by the node's loop.
 public final class MemoryLimit {
@@ -43,6 +44,9 @@ public final class MemoryLimit {
 
     /// The part of the region for data that is left for the command that is let in last, and for gaps. A region that is full ends the node.
     private static final int RESERVED_PART = 32;
+
+    /// The part of `maxmemory` that migrated keys leave free, because clients' buffers are measured only at each tick.
+    private static final int MIGRATION_MARGIN_PART = 32;
 
     private static final Setting<?>[] SETTINGS = {
         Directives.MAX_MEMORY,
@@ -64,6 +68,7 @@ public final class MemoryLimit {
     private final KeyspaceStats stats;
     private final LatencyMonitor latency;
     private final BooleanSupplier mayEvict;
+    private final BooleanSupplier dropCopies;
     private final Runnable endOfTurn;
     private final Victims victims;
 
@@ -76,9 +81,13 @@ public final class MemoryLimit {
     /// Memory in use outside the keyspace, as of the last tick.
     private long otherBytes;
 
+    /// The log's share of [#otherBytes].
+    private long logBytes;
+
     private boolean evicting;
 
     /// @param mayEvict whether the node may delete keys by itself now; while it may not, no command is refused for lack of memory
+    /// @param dropCopies deletes some keys that a slot migration has copied; false when there are none
     /// @param endOfTurn sends what was logged
     public MemoryLimit(
             NodeLoop loop,
@@ -88,6 +97,7 @@ public final class MemoryLimit {
             ReplicationLog log,
             ClientMemory clients,
             BooleanSupplier mayEvict,
+            BooleanSupplier dropCopies,
             Runnable endOfTurn) {
         this.loop = loop;
         this.settings = settings;
@@ -98,6 +108,7 @@ public final class MemoryLimit {
         this.stats = runner.context().services().stats();
         this.latency = runner.context().services().observation().latency();
         this.mayEvict = mayEvict;
+        this.dropCopies = dropCopies;
         this.endOfTurn = endOfTurn;
         this.dataBytesMax = keyspace.regionBytes() - keyspace.regionBytes() / RESERVED_PART;
         this.victims = new Victims(keyspace, new SplittableRandom());
@@ -147,8 +158,23 @@ public final class MemoryLimit {
 
     private void measureOthers() {
         if (limitBytes > 0) {
-            otherBytes = Math.min(log.memoryBytes(), log.backlogBytes()) + clients.measure();
+            logBytes = Math.min(log.memoryBytes(), log.backlogBytes());
+            otherBytes = logBytes + clients.measure();
         }
+    }
+
+    /// {@return whether the node can keep a migrated key that it has just built, without evicting}
+    ///
+    /// @param payloadBytes what the key will add to the log
+    public boolean hasRoomForMigratedKey(long payloadBytes) {
+        long logBytesAfter =
+                log.active()
+                        ? Math.min(log.memoryBytes() + payloadBytes, log.backlogBytes())
+                        : logBytes;
+        return keyspace.usedBytes() <= dataBytesMax
+                && (limitBytes == 0
+                        || usedBytes() - logBytes + logBytesAfter
+                                <= limitBytes - limitBytes / MIGRATION_MARGIN_PART);
     }
 
     /// Called on every tick, so that a node without traffic also gets below its limit.
@@ -184,7 +210,7 @@ public final class MemoryLimit {
         for (int step = 1; found && isOver(); step++) {
             if (keyspace.hasGarbage()) {
                 keyspace.reclaim(RECLAIM_ENTRIES);
-            } else {
+            } else if (!dropCopies.getAsBoolean()) {
                 found = victims.find();
                 if (found) {
                     evict();

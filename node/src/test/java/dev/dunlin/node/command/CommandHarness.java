@@ -136,6 +136,11 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     }
 
     @Override
+    public boolean hasRoomForMigratedKey(long payloadBytes) {
+        return true;
+    }
+
+    @Override
     public SlotMigrations slotMigrations() {
         throw new UnsupportedOperationException();
     }

@@ -106,7 +106,14 @@ public final class MigrationCommands {
                         : new Restoration(ctx, args, expireAtMs);
         boolean goesOn = false;
         try {
-            goesOn = !work.advance(args);
+            boolean ready = work.advance(args);
+            // The source keeps a key that is refused; an evicted key would be lost.
+            if (args.is(0, "restore-asking")
+                    && !ctx.client().fromPrimary()
+                    && !ctx.services().hasRoomForMigratedKey(args.bytes(3))) {
+                throw new CommandException(RespError.OOM);
+            }
+            goesOn = !ready;
             if (goesOn) {
                 ctx.runner().runAgain(work);
                 ctx.services().migrator().retryHeldSoon();

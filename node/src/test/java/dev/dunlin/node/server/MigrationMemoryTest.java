@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.clusterbus.model.Slot;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Slot migrations to a node that evicts keys when it is full.
+class MigrationMemoryTest {
+    private static final int KEYS = 200;
+
+    /// Compresses well, so the size of its payload says little.
+    private static final String VALUE = "x".repeat(20_000);
+
+    private static final String SLOT =
+            Integer.toString(Slot.ofKey("b".getBytes(StandardCharsets.UTF_8)));
+
+    @TempDir private Path dir;
+    private final List<Node> nodes = new ArrayList<>();
+
+    /// The source has 4 MB in the slot of `b`, and the target 4 MB in that of `a`.
+    @BeforeEach
+    void start() throws Exception {
+        String[] options = {"maxmemory-policy", "allkeys-lru", "enable-debug-command", "yes"};
+        nodes.addAll(TestNodes.primaries(dir, options, "0 8191", "8192 16383"));
+        fill(source(), "{b}");
+        fill(target(), "{a}");
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(Node::close);
+    }
+
+    private Node source() {
+        return nodes.get(0);
+    }
+
+    private Node target() {
+        return nodes.get(1);
+    }
+
+    private static void fill(Node node, String prefix) {
+        try (var c = new RawConnection(node.port())) {
+            for (int i = 0; i < KEYS; i++) {
+                assertThat(c.call("SET", prefix + i, VALUE)).isEqualTo("+OK");
+            }
+        }
+    }
+
+    private static void assertHas(Node node, String prefix) {
+        try (var c = new RawConnection(node.port())) {
+            for (int i = 0; i < KEYS; i++) {
+                assertThat(c.call("GET", prefix + i)).as(prefix + i).endsWith(VALUE);
+            }
+        }
+    }
+
+    private static String id(Node node) {
+        return TestNodes.ask(node, "CLUSTER", "MYID").substring(1);
+    }
+
+    private void leaveRoom(long bytes) {
+        String info = TestNodes.ask(target(), "INFO", "memory");
+        long used = Long.parseLong(info.replaceFirst("(?s).*used_memory:(\\d+).*", "$1"));
+        TestNodes.ask(target(), "CONFIG", "SET", "maxmemory", Long.toString(used + bytes));
+    }
+
+    private void migrateSlot() {
+        assertThat(
+                        TestNodes.ask(
+                                source(),
+                                "CLUSTER",
+                                "MIGRATESLOTS",
+                                "SLOTSRANGE",
+                                SLOT,
+                                SLOT,
+                                "NODE",
+                                id(target())))
+                .isEqualTo("+OK");
+    }
+
+    private static String migrations(Node node) {
+        return TestNodes.ask(node, "CLUSTER", "GETSLOTMIGRATIONS");
+    }
+
+    private void awaitEnd() {
+        TestNodes.await(
+                "it ends", 20, () -> migrations(source()).matches("(?s).*(failed|success).*"));
+    }
+
+    @Test
+    void givenTooLittleRoom_whenSlotsMigrate_thenTheTargetRefusesAndEvictsNothing() {
+        leaveRoom(2_000_000);
+
+        migrateSlot();
+
+        awaitEnd();
+        assertThat(migrations(source())).contains("failed", "-OOM");
+        assertHas(source(), "{b}");
+        assertHas(target(), "{a}");
+    }
+
+    @Test
+    void givenCopiesOfARunningMigration_whenClientsNeedTheRoom_thenTheCopiesGoAndNoKeyIsEvicted() {
+        leaveRoom(7_000_000);
+        TestNodes.ask(source(), "DEBUG", "HALT-SLOT-MIGRATIONS", "replicating");
+        migrateSlot();
+        TestNodes.await(
+                "copied", 20, () -> TestNodes.ask(target(), "DBSIZE").equals(":" + 2 * KEYS));
+
+        fill(target(), "{a}more");
+
+        assertThat(migrations(target())).contains("failed", "OOM");
+        TestNodes.ask(source(), "DEBUG", "HALT-SLOT-MIGRATIONS", "off");
+        awaitEnd();
+        assertHas(source(), "{b}");
+        assertHas(target(), "{a}");
+        assertHas(target(), "{a}more");
+    }
+
+    @Test
+    void givenTooLittleRoom_whenKeysMigrateOneByOne_thenTheSourceKeepsThoseThatDoNotFit() {
+        leaveRoom(2_000_000);
+        TestNodes.ask(target(), "CLUSTER", "SETSLOT", SLOT, "IMPORTING", id(source()));
+        TestNodes.ask(source(), "CLUSTER", "SETSLOT", SLOT, "MIGRATING", id(target()));
+        int moved = 0;
+
+        try (var c = new RawConnection(source().port())) {
+            for (int i = 0; i < KEYS; i++) {
+                String reply =
+                        c.call(
+                                "MIGRATE",
+                                "127.0.0.1",
+                                "" + target().port(),
+                                "{b}" + i,
+                                "0",
+                                "20000");
+                assertThat(reply).containsAnyOf("+OK", "OOM");
+                moved += reply.equals("+OK") ? 1 : 0;
+            }
+        }
+
+        assertThat(moved).isBetween(1, KEYS - 1);
+        assertThat(TestNodes.ask(source(), "DBSIZE")).isEqualTo(":" + (KEYS - moved));
+        assertThat(TestNodes.ask(target(), "DBSIZE")).isEqualTo(":" + (KEYS + moved));
+        assertHas(target(), "{a}");
+    }
+}
