@@ -87,7 +87,7 @@ public final class LiveImport {
                 while (!inputs.stream().allMatch(ServerInput::isLoaded)) {
                     pause(LOOK_PERIOD);
                 }
-                keepUp(inputs, pass.tally(), end);
+                keepUp(inputs, pass, end);
                 atRest = finish(inputs, pass.tally());
             } finally {
                 threads.shutdownNow();
@@ -139,11 +139,13 @@ public final class LiveImport {
                 });
     }
 
-    private void keepUp(List<ServerInput> inputs, Tally tally, Switch end) throws IOException {
+    private void keepUp(List<ServerInput> inputs, Pass pass, Switch end) throws IOException {
+        Tally tally = pass.tally();
         progress.begin("catching up", 0);
         Duration delay;
         do {
             delay = catchUp(inputs);
+            load.requireNoEvictions(pass);
         } while (delay.compareTo(IN_SYNC_DELAY_MAX) > 0);
         progress.begin("following", 0);
         end.allow();
@@ -155,6 +157,7 @@ public final class LiveImport {
             pause(ROUND_PERIOD);
             delay = catchUp(inputs);
             if (tally.commands().sum() != commands) {
+                load.requireNoEvictions(pass);
                 commands = tally.commands().sum();
                 writtenNs = System.nanoTime();
             }

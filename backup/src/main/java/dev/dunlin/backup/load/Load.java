@@ -6,7 +6,9 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Trouble;
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.server.Shard;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.nodeclient.NodeMemory;
 import java.io.IOException;
 import java.util.List;
 
@@ -93,14 +95,14 @@ public final class Load {
                         null,
                         new Tally());
         var phase = begin("checking", inputs);
-        List<SlotSet> slots =
+        List<Survey> surveys =
                 Parallel.map(
                         inputs,
                         INPUTS_AT_ONCE,
                         input -> {
                             var survey = new Survey(target);
                             input.read(new Replay(trial, input, survey), phase);
-                            return survey.slots();
+                            return survey;
                         });
         long inexact = trial.tally().inexactStreams().sum();
         if (inexact > 0) {
@@ -109,6 +111,7 @@ public final class Load {
                             + inexact
                             + " of them");
         }
+        List<SlotSet> slots = surveys.stream().map(Survey::slots).toList();
         for (int i = 0; i < slots.size(); i++) {
             for (int j = 0; j < i; j++) {
                 // Nothing tells whose value is newer, and the DEL of a slot's old owner would
@@ -125,6 +128,7 @@ public final class Load {
                 }
             }
         }
+        new MemoryCheck(target, options, progress).run(surveys);
         return trial;
     }
 
@@ -151,6 +155,20 @@ public final class Load {
     /// Throws if the target may have lost what it has acknowledged.
     void confirm(Pass pass) throws IOException {
         servers.requireUnchanged(pass.target().shards());
+        requireNoEvictions(pass);
+        for (Shard shard : pass.target().shards()) {
+            NodeMemory memory = NodeMemory.of(servers.info(shard).fields());
+            if (memory.evicts() && memory.usedBytes() > memory.limitBytes()) {
+                throw new Trouble(
+                        Trouble.Kind.FAILED,
+                        shard.address() + " is over its maxmemory, and is about to evict keys",
+                        "raise maxmemory, or add shards");
+            }
+        }
+        state = State.TIMES_HELD;
+    }
+
+    void requireNoEvictions(Pass pass) throws IOException {
         long evicted = evicted(pass.target()) - evictedBefore;
         if (evicted > 0) {
             throw new Trouble(
@@ -158,7 +176,6 @@ public final class Load {
                     "the target has evicted " + evicted + " keys to make room",
                     "raise maxmemory, or add shards");
         }
-        state = State.TIMES_HELD;
     }
 
     void releaseTimes(Pass pass) throws IOException {

@@ -8,11 +8,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param database the only database to take, which becomes database 0; null for all
 /// @param skipModules whether values and commands of modules that Dunlin lacks are left out instead of refused
+/// @param skipMemoryCheck whether data that seems too large for the target gets a warning instead of a refusal
 /// @param approveFlush is told how many keys are about to be deleted, and throws to prevent it
 public record LoadOptions(
         Existing existing,
         @Nullable Integer database,
         boolean skipModules,
+        boolean skipMemoryCheck,
         boolean dryRun,
         LongConsumer approveFlush) {
     /// What to do when the target has keys.

@@ -8,6 +8,11 @@ import java.util.List;
 interface Output {
     void send(int database, int slot, List<byte[]> command) throws IOException;
 
+    /// Sends a command that rebuilds a part of a snapshot's key.
+    default void rebuild(int database, int slot, List<byte[]> command) throws IOException {
+        send(database, slot, command);
+    }
+
     /// Sends a command without keys to every shard.
     void sendToAll(int database, List<byte[]> command) throws IOException;
 }

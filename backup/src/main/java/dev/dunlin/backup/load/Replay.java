@@ -182,6 +182,6 @@ public final class Replay {
     }
 
     private void send(List<Blob> command) throws IOException {
-        out.send(database, slot, pass.timed(ValueCommands.arrays(command)));
+        out.rebuild(database, slot, pass.timed(ValueCommands.arrays(command)));
     }
 }

@@ -12,8 +12,16 @@ final class Survey implements Output {
     private final Target target;
     private final SlotSet.Builder slots = SlotSet.builder();
 
+    private final List<Footprint> footprints;
+
     Survey(Target target) {
         this.target = target;
+        this.footprints = target.shards().stream().map(_ -> new Footprint()).toList();
+    }
+
+    /// {@return what would have been written to the shard with this index}
+    Footprint footprint(int shard) {
+        return footprints.get(shard);
     }
 
     /// {@return the slots that would have been written to}
@@ -25,6 +33,14 @@ final class Survey implements Output {
     public void send(int database, int slot, List<byte[]> command) throws IOException {
         slots.add(slot);
         sendToAll(database, command);
+        footprint(target.owner(slot)).addLogged(command);
+    }
+
+    @Override
+    public void rebuild(int database, int slot, List<byte[]> command) throws IOException {
+        slots.add(slot);
+        sendToAll(database, command);
+        footprint(target.owner(slot)).addRebuilding(command);
     }
 
     @Override

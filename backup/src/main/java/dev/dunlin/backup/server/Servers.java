@@ -11,6 +11,7 @@ import dev.dunlin.controlplane.nodeclient.ClusterNodesParser;
 import dev.dunlin.controlplane.secrets.NodeLogin;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.controlplane.topology.Topology;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -145,6 +147,17 @@ public final class Servers implements Closeable {
         }
         shards.sort(Comparator.comparingInt(shard -> shard.slots().next(0)));
         return shards;
+    }
+
+    /// {@return the addresses of the replicas of a cluster's shard that have not failed}
+    public List<HostPort> replicas(Shard shard) throws IOException {
+        var topology = new Topology(ask(shard.address(), Servers::nodes));
+        return topology.nodes().stream()
+                .filter(node -> node.flags().isMyself())
+                .flatMap(primary -> topology.replicasOf(primary.id()).stream())
+                .filter(ClusterNode::isUsable)
+                .flatMap(replica -> Stream.ofNullable(replica.address()))
+                .toList();
     }
 
     /// Throws unless the cluster still consists of these shards.

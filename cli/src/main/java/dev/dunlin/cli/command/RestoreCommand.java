@@ -20,7 +20,8 @@ import picocli.CommandLine.Mixin;
         description = "Check a backup, then write it into a cluster of any size.",
         footer = {
             "",
-            "Exit status: 4 when the target has keys, 5 when the backup is damaged.",
+            "Exit status: 4 when the target has keys or too little memory, 5 when the",
+            "backup is damaged.",
             "",
             "Examples:",
             "  clusterctl restore backups           the newest, into an empty cluster",

@@ -45,6 +45,11 @@ final class TargetOptions {
             description = "Leave out the keys of modules that Dunlin does not have.")
     boolean skipModules;
 
+    @Option(
+            names = "--skip-memory-check",
+            description = "Write even if the data seems not to fit under the target's maxmemory.")
+    boolean skipMemoryCheck;
+
     Load load(Session session, DataOptions cluster, DataRun run) throws IOException {
         if (flush && merge) {
             throw CliException.usage("--flush and --merge exclude each other", "leave one out");
@@ -58,6 +63,7 @@ final class TargetOptions {
                         flush ? LoadOptions.Existing.FLUSH : existing,
                         database,
                         skipModules,
+                        skipMemoryCheck,
                         dryRun,
                         keys -> approve(session.terminal(), run, keys));
         var load = new Load(cluster.servers(session, run), options, run.progress());

@@ -205,6 +205,29 @@ class ImportTest {
     }
 
     @Test
+    void givenASnapshotThatDoesNotFit_whenImportedWithFlush_thenTheTargetIsNotTouched()
+            throws Exception {
+        Flock large = redis();
+        large.run("DEBUG POPULATE 1000 key 8000", "SAVE");
+        Path dump = large.directory(0).resolve("dump.rdb");
+        Flock small = redis("--maxmemory", "4mb", "--maxmemory-policy", "allkeys-lru");
+        small.run("SET precious 1");
+
+        assertThat(small.clusterctl(4, "import", dump, "--flush", "--dry-run"))
+                .contains("not enough memory");
+        assertThat(small.clusterctl(4, "import", dump, "--flush", "--yes"))
+                .contains("4.0 MiB", "nothing was changed");
+        assertThat(small.clusterctl(4, "import", dump, "--merge")).contains("nothing was changed");
+        assertThat(small.run("GET precious")).isEqualTo("1");
+
+        assertThat(small.clusterctl(1, "import", dump, "--merge", "--skip-memory-check"))
+                .contains("warning: the data may not fit", "has evicted");
+        small.run("CONFIG SET maxmemory 12mb");
+        small.clusterctl(0, "import", dump, "--flush", "--yes");
+        assertThat(small.contents()).isEqualTo(large.contents());
+    }
+
+    @Test
     void givenABusyCluster_whenFollowedUntilSigterm_thenNoWriteIsLostOrRepeated() throws Exception {
         cluster.fill();
         Process process;
