@@ -250,6 +250,7 @@ final class UpCommand implements Callable<Integer> {
     private ClusterStatus awaitReady(Connection connection) {
         long deadlineNs = System.nanoTime() + READY_TIMEOUT.toNanos();
         var waiting = new WaitNotes(session::note);
+        String readyBefore = "";
         while (true) {
             ClusterStatus status =
                     connection.call(
@@ -258,12 +259,20 @@ final class UpCommand implements Callable<Integer> {
                     status.getNodesList().stream()
                             .anyMatch(node ->
                                     node.hasReplicationLinkUp() && !node.getReplicationLinkUp());
-            if (status.getHealthy() && !copying) {
+            boolean ready = status.getHealthy() && !copying;
+            boolean late = System.nanoTime() > deadlineNs;
+            // The nodes are not asked at the same instant, so one answer can miss a failover.
+            boolean settled =
+                    status.getFingerprint().equals(readyBefore)
+                            && status.getFindingsList().stream()
+                                    .noneMatch(finding -> finding.getId().equals("VIEWS_DIFFER"));
+            if (ready && (settled || late || status.getRunningCount() > 0)) {
                 return status;
             }
+            readyBefore = ready ? status.getFingerprint() : "";
             waiting.still(
                     copying ? "for replicas to get their data" : "for the cluster to be healthy");
-            if (System.nanoTime() > deadlineNs) {
+            if (late) {
                 throw new CliException(
                         ExitCode.FAILED,
                         "the cluster is not healthy after " + READY_TIMEOUT.toSeconds() + " s",

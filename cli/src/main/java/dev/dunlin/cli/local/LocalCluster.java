@@ -30,6 +30,7 @@ public final class LocalCluster {
     /// How long a node may load its data. Stopping it earlier would only make the next start as long.
     private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(30);
 
+    private static final Duration KILL_PATIENCE = Duration.ofSeconds(5);
     private static final Duration STOP_POLL = Duration.ofMillis(500);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final String CONTROL_PLANE = "controlplane";
@@ -132,6 +133,7 @@ public final class LocalCluster {
     ///
     /// If a process does not come up, those that this call started are told to stop again.
     public ClusterState start(ClusterState state) {
+        awaitKilledNodes(state);
         requirePortsFree(state);
         var started = new ArrayList<ManagedProcess>();
         ClusterState current = state;
@@ -171,6 +173,23 @@ public final class LocalCluster {
             List<ManagedProcess> _ = processes.await(started, STOP_PATIENCE);
             throw e;
         }
+    }
+
+    /// A node that was just killed takes a moment to end, and the kernel closes its ports later still.
+    private void awaitKilledNodes(ClusterState state) {
+        long deadlineNs = System.nanoTime() + KILL_PATIENCE.toNanos();
+        for (ManagedProcess process : state.nodeProcesses()) {
+            while (process.pid() != 0 && isEnding(process) && System.nanoTime() < deadlineNs) {
+                LockSupport.parkNanos(POLL_NS);
+            }
+        }
+    }
+
+    private boolean isEnding(ManagedProcess process) {
+        return processes.isRunning(process)
+                ? Ports.ping(process.port()) == Ports.Answer.NONE
+                : !Ports.taken(List.of(process.port(), process.port() + Ports.BUS_OFFSET))
+                        .isEmpty();
     }
 
     private void requirePortsFree(ClusterState state) {
