@@ -19,6 +19,9 @@ import picocli.CommandLine.Option;
         description = "Give every primary its share of the slots, moving as few as possible.",
         footer = {
             "",
+            "Refused (exit 4) if a shard that gets slots lacks the memory for their keys,",
+            "or has a replica that is not in sync.",
+            "",
             "Examples:",
             "  clusterctl rebalance --dry-run       show what would move",
             "  clusterctl rebalance --yes           even shares; empty primaries get theirs",

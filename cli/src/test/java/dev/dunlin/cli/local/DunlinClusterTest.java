@@ -3,6 +3,8 @@ package dev.dunlin.cli.local;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The contract with our own nodes.
 class DunlinClusterTest extends LocalClusterContract {
@@ -14,5 +16,12 @@ class DunlinClusterTest extends LocalClusterContract {
     @Override
     boolean nodesCloseSlotsTheyLost() {
         return true;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void givenAWrite_whenItsPrimaryIsKilledAndUpRuns_thenTheValueIsThere(boolean late)
+            throws Exception {
+        assertAWriteSurvivesAKill(late);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.clusterbus.testkit.RespClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -142,6 +143,70 @@ abstract class LocalClusterContract {
         assertThat(cluster.roleOf(primary)).isEqualTo("replica");
         assertThat(cluster.roleOf(replica)).isEqualTo("primary");
         cluster.ok("check", "--fail-on", "error");
+    }
+
+    @Test
+    void givenAFullTarget_whenSlotsAreToMoveThere_thenThePlanIsRefused() throws Exception {
+        int slot =
+                Integer.parseInt(
+                        redisCli("-p", port(cluster.address(0)), "CLUSTER", "KEYSLOT", "large")
+                                .strip());
+        String source = cluster.ownerOf(slot);
+        String target =
+                cluster.primaries().stream()
+                        .filter(each -> !each.equals(source))
+                        .findFirst()
+                        .orElseThrow();
+        redisCli("-p", port(source), "SETRANGE", "large", "20000000", "x");
+        redisCli("-p", port(target), "CONFIG", "SET", "maxmemory", "16mb");
+        try {
+            var refused =
+                    cluster.cli().run("reshard", "--to", target, "--slots", "" + slot, "--dry-run");
+
+            assertThat(refused.status())
+                    .as(refused.err())
+                    .isEqualTo(ExitCode.PRECONDITION.status());
+            assertThat(refused.err())
+                    .contains(target + " would use about", "16.0 MiB", "next: raise maxmemory");
+
+            // The source's other keys are small, whatever its average says.
+            cluster.ok(
+                    "reshard",
+                    "--to",
+                    target,
+                    "--slots",
+                    (slot + 1) + "-" + (slot + 100),
+                    "--dry-run");
+        } finally {
+            redisCli("-p", port(target), "CONFIG", "SET", "maxmemory", "0");
+            redisCli("-p", port(source), "DEL", "large");
+        }
+    }
+
+    /// Writes a key, kills its primary, runs `up`, and reads the key.
+    ///
+    /// @param late whether `up` waits until the replica has taken over
+    void assertAWriteSurvivesAKill(boolean late) throws Exception {
+        String key = "survivor-" + late;
+        String seed = port(cluster.address(0));
+        String primary =
+                cluster.ownerOf(
+                        Integer.parseInt(redisCli("-p", seed, "CLUSTER", "KEYSLOT", key).strip()));
+        String replica = cluster.replicaOf(primary);
+        try (var client = new RespClient(Integer.parseInt(port(primary)))) {
+            client.call("SET", key, "kept");
+            assertThat(client.call("WAIT", 1, 20_000)).isEqualTo("1");
+        }
+        kill(cluster.state().hostOf(Integer.parseInt(port(primary))).orElseThrow());
+        if (late) {
+            await("the replica takes over", () -> cluster.roleOf(replica).equals("primary"));
+        }
+
+        cluster.up();
+
+        assertThat(redisCli("-c", "-p", port(primary), "GET", key)).isEqualTo("kept\n");
+        assertThat(cluster.roleOf(primary)).isEqualTo("replica");
+        cluster.ok("check");
     }
 
     @Test

@@ -68,7 +68,7 @@ final class ProtoMapper {
                         .setHealthy(healthy)
                         .setFingerprint(topology.fingerprint())
                         .setSlotsAssigned(topology.assigned().count())
-                        .setSlotsOk((int) slotsOk)
+                        .setSlotsOk((int) Math.min(slotsOk, snapshot.served().count()))
                         .setOpenSlots(openSlots(snapshot))
                         .setCurrentEpoch(epoch)
                         .setUpkeep(upkeep)
@@ -130,7 +130,7 @@ final class ProtoMapper {
             return message.build();
         }
         message.setHost(address.host()).setPort(address.port());
-        var report = snapshot.answered(address);
+        var report = snapshot.answerOf(node);
         if (report.isPresent()) {
             message.setKeys(keys(report.get()))
                     .setUsedMemoryBytes(report.get().number("used_memory", 0))
@@ -181,7 +181,7 @@ final class ProtoMapper {
         if (node.flags().isFailed()) {
             return NodeHealth.NODE_HEALTH_FAILED;
         }
-        if (node.address() == null || snapshot.answered(node.address()).isEmpty()) {
+        if (snapshot.answerOf(node).isEmpty()) {
             return NodeHealth.NODE_HEALTH_UNREACHABLE;
         }
         if (node.flags().isSuspected()) {

@@ -67,7 +67,7 @@ final class Replies {
                 switch (refused.code()) {
                     case INVALID -> Status.INVALID_ARGUMENT;
                     case NOT_FOUND -> Status.NOT_FOUND;
-                    case PRECONDITION, STALE_PLAN, BUSY -> Status.FAILED_PRECONDITION;
+                    case PRECONDITION, NO_ROOM, STALE_PLAN, BUSY -> Status.FAILED_PRECONDITION;
                     case UNREACHABLE -> Status.UNAVAILABLE;
                     case DENIED -> Status.PERMISSION_DENIED;
                 };

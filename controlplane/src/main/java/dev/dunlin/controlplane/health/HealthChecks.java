@@ -21,11 +21,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Runs every check over one snapshot.
 public final class HealthChecks {
     /// A shard that is this far above or below its share is reported.
     private static final double IMBALANCE = 0.05;
+
+    private static final String RESHARD = "clusterctl reshard";
 
     private final ClusterSnapshot snapshot;
     private final Topology topology;
@@ -110,11 +113,18 @@ public final class HealthChecks {
     /// Open slots that are alike: the same node has them open towards the same peer, and the same command settles them.
     ///
     /// @param command the command without its slots, empty when there is none
-    private record Alike(NodeId holder, String state, String command) {}
+    private record Alike(NodeId holder, String state, String command) {
+        String remedy(SlotSet slots) {
+            return command.startsWith(RESHARD)
+                    ? command + " --slots " + slots.toString().replace(' ', ',')
+                    : command;
+        }
+    }
 
     private void openSlots() {
         var groups = new LinkedHashMap<Alike, SlotSet>();
-        for (ClusterNode holder : topology.nodes()) {
+        // A replica's marks have no effect, and no command clears them.
+        for (ClusterNode holder : topology.primaries()) {
             for (OpenSlot open : holder.openSlots()) {
                 var alike =
                         new Alike(holder.id(), state(holder, open), settleCommand(open, holder));
@@ -129,18 +139,16 @@ public final class HealthChecks {
                         name(alike.holder())
                                 + (slots.count() == 1 ? " has it open: " : " has them open: ")
                                 + alike.state(),
-                        moving || alike.command().isEmpty()
-                                ? ""
-                                : alike.command()
-                                        + " --slots "
-                                        + slots.toString().replace(' ', ',')));
+                        moving ? "" : alike.remedy(slots)));
     }
 
     private String state(ClusterNode holder, OpenSlot open) {
         return switch (open) {
             case OpenSlot.Migrating(_, var target) -> "migrating to " + name(target);
             case OpenSlot.Importing(_, var source) when isLeftOver(holder, open) ->
-                    "it has loaded old keys of what " + name(source) + " owns";
+                    "importing from "
+                            + name(source)
+                            + ", but the owner is not migrating to it, so its keys are stale";
             case OpenSlot.Importing(_, var source) -> "importing from " + name(source);
         };
     }
@@ -162,18 +170,16 @@ public final class HealthChecks {
             return "";
         }
         NodeId owning = owner.get().id();
-        return switch (open) {
-            case OpenSlot.Migrating(_, var peer) when owning.equals(holder.id()) ->
-                    finishCommand(owning, peer);
-            case OpenSlot.Importing(_, var peer)
-                    when owning.equals(peer) && !topology.isLeftOver(holder, open) ->
-                    finishCommand(peer, holder.id());
-            case OpenSlot _ -> "clusterctl reshard --to " + name(owning);
-        };
-    }
-
-    private String finishCommand(NodeId source, NodeId target) {
-        return "clusterctl reshard --from " + name(source) + " --to " + name(target);
+        NodeId destination = topology.destination(owner.get(), open.slot());
+        if (destination.equals(owning)
+                || !(holder.id().equals(owning) || holder.id().equals(destination))) {
+            return RESHARD + " --to " + name(owning);
+        }
+        // A target that is down may have the only copy of the keys that have moved.
+        return topology.node(destination)
+                .filter(target -> !isUp(target))
+                .map(HealthChecks::restart)
+                .orElse(RESHARD + " --from " + name(owning) + " --to " + name(destination));
     }
 
     private String name(NodeId id) {
@@ -194,15 +200,17 @@ public final class HealthChecks {
     private void nodes() {
         for (ClusterNode node : topology.nodes()) {
             var silence = snapshot.silence(node.address());
-            if (silence.isPresent()) {
+            String absence = absence(node);
+            if (absence != null) {
                 add(
                         Check.NODE_UNREACHABLE,
                         node.isPrimary() && !node.slots().isEmpty()
                                 ? Severity.ERROR
                                 : Severity.WARN,
                         "node " + node.name(),
-                        silence.get().text(),
-                        silence.get().adviceOr(restart(node)));
+                        absence,
+                        silence.map(failure -> failure.adviceOr(restart(node)))
+                                .orElse(restart(node)));
             } else if (node.flags().isFailed() || node.flags().isSuspected()) {
                 add(
                         Check.NODE_FAILED,
@@ -214,6 +222,20 @@ public final class HealthChecks {
                         "clusterctl status --watch");
             }
         }
+    }
+
+    /// {@return why clients cannot reach this member, or null if they can}
+    private @Nullable String absence(ClusterNode node) {
+        var silence = snapshot.silence(node.address());
+        if (silence.isPresent()) {
+            return silence.get().text();
+        }
+        if (node.address() == null || node.flags().hasNoAddress()) {
+            return "its address is not known (noaddr); another node may have taken it";
+        }
+        boolean replaced =
+                snapshot.answered(node.address()).isPresent() && snapshot.answerOf(node).isEmpty();
+        return replaced ? "another node has this address now" : null;
     }
 
     private void replicas() {
@@ -256,7 +278,7 @@ public final class HealthChecks {
     }
 
     private boolean isUp(ClusterNode node) {
-        return node.isUsable() && snapshot.silence(node.address()).isEmpty();
+        return node.isUsable() && absence(node) == null;
     }
 
     /// {@return a former primary that is down. Restarted, it follows the replica that took over from it}

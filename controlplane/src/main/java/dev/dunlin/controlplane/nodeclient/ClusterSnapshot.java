@@ -67,6 +67,26 @@ public record ClusterSnapshot(Topology topology, Map<HostPort, Report> reports) 
                 : Optional.empty();
     }
 
+    /// {@return what this member answered; empty also if another node answers at its address}
+    public Optional<Report.Answered> answerOf(ClusterNode node) {
+        return Optional.ofNullable(node.address())
+                .flatMap(this::answered)
+                .filter(answer -> answer.isOf(node.id()));
+    }
+
+    /// {@return the slots whose owner answers and says that it serves them}
+    public SlotSet served() {
+        var served = SlotSet.builder();
+        for (ClusterNode node : topology.primaries()) {
+            if (answerOf(node)
+                    .filter(answer -> "ok".equals(answer.clusterInfo().get("cluster_state")))
+                    .isPresent()) {
+                served.addAll(node.slots());
+            }
+        }
+        return served.build();
+    }
+
     /// {@return why the node with this address did not answer, if it was asked and did not}
     public Optional<NodeException> silence(@Nullable HostPort address) {
         return address != null
@@ -75,10 +95,10 @@ public record ClusterSnapshot(Topology topology, Map<HostPort, Report> reports) 
                 : Optional.empty();
     }
 
-    /// {@return the open slots by the node that reports them}
+    /// {@return the open slots by the primary that reports them}
     public Map<NodeId, List<OpenSlot>> openSlots() {
         var open = new TreeMap<NodeId, List<OpenSlot>>();
-        for (ClusterNode node : topology.nodes()) {
+        for (ClusterNode node : topology.primaries()) {
             if (!node.openSlots().isEmpty()) {
                 open.put(node.id(), node.openSlots());
             }

@@ -273,6 +273,15 @@ public final class LettuceNodeClient implements NodeClient {
     }
 
     @Override
+    public long measureKeys(HostPort node, SlotSet slots) throws NodeException {
+        long bytes = 0;
+        for (int database : databases(node)) {
+            bytes += new KeySampler(connections, node, database).measure(slots);
+        }
+        return bytes;
+    }
+
+    @Override
     public void migrate(
             HostPort node,
             HostPort target,

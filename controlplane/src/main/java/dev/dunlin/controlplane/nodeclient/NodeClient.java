@@ -82,7 +82,7 @@ public interface NodeClient extends AutoCloseable {
     /// after the answer; see [#transfers].
     void migrateSlots(HostPort node, SlotSet slots, NodeId target) throws NodeException;
 
-    /// {@return the moves of whole slots away from this node that it remembers, the latest first}
+    /// {@return the moves of whole slots from and to this node that it remembers, the latest first}
     List<Transfer> transfers(HostPort node) throws NodeException;
 
     /// Ends all moves of whole slots away from this node. It keeps these slots, unless they have arrived already.
@@ -96,6 +96,9 @@ public interface NodeClient extends AutoCloseable {
 
     /// {@return how many keys of these slots the node holds in all databases}
     long countKeys(HostPort node, SlotSet slots) throws NodeException;
+
+    /// {@return an estimate of the memory that the keys of these slots take, from MEMORY USAGE of some keys in each slot}
+    long measureKeys(HostPort node, SlotSet slots) throws NodeException;
 
     /// Moves keys of a database from `node` to `target`; keys that no longer exist are skipped.
     void migrate(

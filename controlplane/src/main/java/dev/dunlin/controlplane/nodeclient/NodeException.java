@@ -33,6 +33,10 @@ public final class NodeException extends Exception {
         UNKNOWN_NODE(true),
         /// It still holds keys of the slot it should give away.
         HOLDS_KEYS(true),
+        /// The target of a migration has a replica that is not in sync.
+        REPLICA_NOT_IN_SYNC(true),
+        /// The target of a migration is at its memory limit, or would be.
+        NO_ROOM(false),
         /// It wants a password, or does not allow the command.
         DENIED(false),
         /// Any other error; asking again would not help.
@@ -96,6 +100,7 @@ public final class NodeException extends Exception {
         String code = (space < 0 ? cause : cause.substring(0, space)).toUpperCase(Locale.ROOT);
         return switch (code) {
             case "BUSYKEY" -> Reason.BUSY_KEY;
+            case "OOM" -> Reason.NO_ROOM;
             case "IOERR" -> Reason.IO_ERROR;
             case "TRYAGAIN" -> Reason.TRY_AGAIN;
             case "CLUSTERDOWN", "NOREPLICAS" -> Reason.CLUSTER_DOWN;

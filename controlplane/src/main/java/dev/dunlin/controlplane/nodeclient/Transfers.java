@@ -15,14 +15,16 @@ import java.util.Map;
 final class Transfers {
     private Transfers() {}
 
-    /// {@return the moves away from the node, in the order of the answer}
+    /// {@return the moves from and to the node, in the order of the answer}
     ///
     /// @throws IllegalArgumentException when the answer makes no sense
     static List<Transfer> parse(List<Object> moves) {
         var transfers = new ArrayList<Transfer>();
         for (Object move : moves) {
             Map<String, String> fields = fields(move);
-            if (fields.getOrDefault("operation", "").equals("EXPORT")) {
+            // A Valkey replica lists its primary's imports without naming their nodes.
+            if (fields.getOrDefault("operation", "").equals("EXPORT")
+                    || NodeId.parse(fields.getOrDefault("target_node", "")) != null) {
                 transfers.add(transfer(fields));
             }
         }

@@ -103,8 +103,7 @@ public final class ClusterMetrics {
                             .toList();
             long up =
                     nodes.stream()
-                            .filter(node ->
-                                    node.isUsable() && snapshot.silence(node.address()).isEmpty())
+                            .filter(node -> node.isUsable() && snapshot.answerOf(node).isPresent())
                             .count();
             String role = primary ? "primary" : "replica";
             out.call((double) up, role, "up");

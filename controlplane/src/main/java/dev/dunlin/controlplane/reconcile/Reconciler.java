@@ -53,6 +53,9 @@ public final class Reconciler implements AutoCloseable {
     private volatile String status = "looking at the cluster for the first time";
     private int failures;
 
+    /// Whether a move of slots was refused for lack of memory since the cluster was last as wanted.
+    private boolean lacksRoom;
+
     /// The id of the workflow that this reconciler started last, empty once its end was seen.
     private String started = "";
 
@@ -121,11 +124,20 @@ public final class Reconciler implements AutoCloseable {
             carryOut(decision);
             if (decision instanceof Decision.Rest) {
                 failures = 0;
+                lacksRoom = false;
                 return PAUSE_IDLE;
             }
             return PAUSE_BUSY;
         } catch (Refused e) {
-            tell(false, "Waiting", "not now: " + e.text());
+            if (e.code() == Refused.Code.NO_ROOM) {
+                lacksRoom = true;
+                tell(
+                        true,
+                        "NoRoom",
+                        e.text() + "; raise the nodes' memory, delete keys, or keep more shards");
+            } else {
+                tell(false, "Waiting", "not now: " + e.text());
+            }
             return PAUSE_IDLE;
         } catch (NodeException e) {
             tell(false, "Waiting", "a node does not do its part: " + e.text());
@@ -153,6 +165,7 @@ public final class Reconciler implements AutoCloseable {
             return false;
         }
         Failure failure = last.get().failure();
+        lacksRoom |= failure != null && failure.code().equals(NodeException.Reason.NO_ROOM.name());
         tell(
                 true,
                 "ChangeFailed",
@@ -161,6 +174,8 @@ public final class Reconciler implements AutoCloseable {
     }
 
     private void start(Plan plan) throws Refused, IOException {
+        plan.warnings()
+                .forEach(warning -> LOG.warn("reconcile plan={} warning={}", plan.id(), warning));
         started = changes.start(plan, "", reason(), 0).status().id();
     }
 
@@ -208,7 +223,10 @@ public final class Reconciler implements AutoCloseable {
         for (String trouble : sight.platform().troubles()) {
             tell(true, "Trouble", trouble);
         }
-        return Rules.decide(layout, sight);
+        Decision decision = Rules.decide(layout, sight);
+        return lacksRoom && decision instanceof Decision.Rebalance
+                ? Rules.restartBefore(decision, layout, sight)
+                : decision;
     }
 
     private void carryOut(Decision decision) throws Refused, IOException, NodeException {
@@ -232,7 +250,7 @@ public final class Reconciler implements AutoCloseable {
                 try {
                     plan = plan(decision);
                 } catch (Refused e) {
-                    if (goOn()) {
+                    if (e.code() != Refused.Code.NO_ROOM && goOn()) {
                         return;
                     }
                     throw e;

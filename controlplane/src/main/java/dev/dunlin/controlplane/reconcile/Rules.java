@@ -72,6 +72,18 @@ final class Rules {
         return new Decision.Rest();
     }
 
+    /// {@return the next step of a rolling restart, in place of a `move` for which the nodes lacked memory} New settings may raise their
+    /// limits. An open slot must not meet a failover, so then the move stays first.
+    static Decision restartBefore(Decision move, Layout layout, Sight sight) {
+        boolean open =
+                sight.members().primaries().stream().anyMatch(node -> !node.openSlots().isEmpty());
+        Decision restart =
+                open || sight.platform().outdated().isEmpty()
+                        ? null
+                        : new Rules(layout, sight).restarts();
+        return restart == null ? move : restart;
+    }
+
     @FunctionalInterface
     private interface Step {
         /// {@return null when this rule has nothing to do}

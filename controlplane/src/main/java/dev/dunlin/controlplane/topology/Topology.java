@@ -78,18 +78,28 @@ public record Topology(List<ClusterNode> nodes) {
         return nodes.stream().filter(node -> node.slots().contains(slot)).findFirst();
     }
 
-    /// {@return whether `holder` has this slot open only because it has loaded old keys of it from its files}
+    /// {@return whether `holder` imports a slot that its owner is not migrating to it} Its keys of that slot are stale: it has loaded
+    /// them from old files, or the owner has served the slot without them since.
     ///
-    /// It then imports the slot from the owner, which does not move it there. Both have to have been asked: only they know.
+    /// Both have to have been asked: only they know their marks.
     public boolean isLeftOver(ClusterNode holder, OpenSlot open) {
-        return open instanceof OpenSlot.Importing(int slot, NodeId source)
-                && !source.equals(holder.id())
-                && ownerOf(slot)
-                        .filter(owner -> owner.id().equals(source))
-                        .filter(owner ->
-                                !owner.openSlots()
-                                        .contains(new OpenSlot.Migrating(slot, holder.id())))
+        return open instanceof OpenSlot.Importing
+                && ownerOf(open.slot())
+                        .filter(owner -> !owner.id().equals(holder.id()))
+                        .filter(owner -> !holder.id().equals(destination(owner, open.slot())))
                         .isPresent();
+    }
+
+    /// {@return the primary that a slot ends up with: the one of the shard that its owner migrates it to, or else the owner}
+    public NodeId destination(ClusterNode owner, int slot) {
+        for (OpenSlot open : owner.openSlots()) {
+            if (open instanceof OpenSlot.Migrating(int marked, NodeId peer) && marked == slot) {
+                return node(peer)
+                        .map(node -> node.primary() == null ? peer : node.primary())
+                        .orElse(owner.id());
+            }
+        }
+        return owner.id();
     }
 
     /// {@return the slots that have an owner}

@@ -11,12 +11,14 @@ import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.topology.Topology;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 
 /// Every change that can be made to a cluster: looks at the cluster, plans, and starts plans that still fit the cluster.
 ///
@@ -24,6 +26,11 @@ import java.util.Optional;
 public final class Changes {
     /// Rebalancing does nothing while every shard is this close to its share.
     public static final double THRESHOLD_DEFAULT = 0.02;
+
+    /// How long planning waits for a replica, which may be in its first sync. clusterctl waits 30 s for a plan.
+    private static final Duration REPLICA_WAIT = Duration.ofSeconds(10);
+
+    private static final Duration REPLICA_POLL = Duration.ofMillis(250);
 
     private final NodeClient client;
     private final KnownNodes known;
@@ -94,7 +101,8 @@ public final class Changes {
                     "a replica owns no slots, so there is nothing to rebalance",
                     "clusterctl add-node --help");
         }
-        Topology topology = settled().topology();
+        var snapshot = settled();
+        Topology topology = snapshot.topology();
         NodeProbe probe = NodeProbe.of(client, address);
         AddNode.Role role;
         if (replica) {
@@ -106,7 +114,13 @@ public final class Changes {
         } else {
             role = new AddNode.Role.Primary(rebalance, THRESHOLD_DEFAULT);
         }
-        return counted(AddNode.plan(topology, probe, role), topology);
+        Plan plan = AddNode.plan(topology, probe, role);
+        // Other plans only warn: they repair a shard, and a small replica is better than none.
+        List<String> small = new PlanCheck(client, snapshot, plan).smallReplicas();
+        if (!small.isEmpty()) {
+            throw PlanCheck.noRoom(small.getFirst(), "raise maxmemory on " + address);
+        }
+        return checked(plan, snapshot);
     }
 
     /// Plans a cluster of blank nodes whose shards are given, the primary of each first.
@@ -123,12 +137,13 @@ public final class Changes {
     /// Plans to let a blank node join where `gone` members were, as a replica of `primary` or, without one, as a primary.
     public Plan fillPlace(HostPort place, Optional<NodeId> primary, List<NodeId> gone)
             throws Refused {
-        Topology topology = settled().topology();
+        var snapshot = settled();
+        Topology topology = snapshot.topology();
         AddNode.Role role =
                 primary.isPresent()
                         ? new AddNode.Role.Replica(Optional.of(require(topology, primary.get())))
                         : new AddNode.Role.Primary(false, THRESHOLD_DEFAULT);
-        return plans.keep(FillPlace.join(topology, NodeProbe.of(client, place), gone, role));
+        return checked(FillPlace.join(topology, NodeProbe.of(client, place), gone, role), snapshot);
     }
 
     /// Plans to let a blank node serve the slots of a member that is gone with all copies of its data.
@@ -140,20 +155,18 @@ public final class Changes {
 
     /// Plans to make a member a replica of another one.
     public Plan attach(NodeId replica, NodeId primary) throws Refused {
-        Topology topology = settled().topology();
-        return plans.keep(
-                FillPlace.attach(topology, require(topology, replica), require(topology, primary)));
+        var snapshot = settled();
+        Topology topology = snapshot.topology();
+        return checked(
+                FillPlace.attach(topology, require(topology, replica), require(topology, primary)),
+                snapshot);
     }
 
     public Plan removeNode(String name) throws Refused {
         var snapshot = settled();
         ClusterNode node = require(snapshot.topology(), name);
-        boolean answers =
-                node.address() != null
-                        && snapshot.answered(node.address())
-                                .filter(answered -> answered.isOf(node.id()))
-                                .isPresent();
-        return counted(RemoveNode.plan(snapshot.topology(), node, answers), snapshot.topology());
+        boolean answers = snapshot.answerOf(node).isPresent();
+        return checked(RemoveNode.plan(snapshot.topology(), node, answers), snapshot);
     }
 
     public Plan rebalance(Map<String, Double> weights, double threshold, boolean skipEmpty)
@@ -164,19 +177,21 @@ public final class Changes {
                     "the threshold must be at least 0 and below 1 (0.02 is two percent)",
                     "clusterctl rebalance --help");
         }
-        Topology topology = settled().topology();
+        var snapshot = settled();
+        Topology topology = snapshot.topology();
         var byId = new HashMap<NodeId, Double>();
         for (var weight : weights.entrySet()) {
             ClusterNode node = SlotChanges.requirePrimary(require(topology, weight.getKey()));
             byId.put(node.id(), weight.getValue());
         }
-        return counted(RebalanceSlots.plan(topology, byId, threshold, skipEmpty), topology);
+        return checked(RebalanceSlots.plan(topology, byId, threshold, skipEmpty), snapshot);
     }
 
     /// Plans to move `count` slots, or exactly `slots` when that is not empty.
     public Plan reshard(List<String> sources, String target, int count, SlotSet slots)
             throws Refused {
-        Topology topology = settled().topology();
+        var snapshot = settled();
+        Topology topology = snapshot.topology();
         var from = new ArrayList<ClusterNode>();
         for (String source : sources) {
             from.add(require(topology, source));
@@ -185,13 +200,14 @@ public final class Changes {
                 slots.isEmpty()
                         ? new MigrateSlots.Amount.Count(count)
                         : new MigrateSlots.Amount.Exactly(slots);
-        return counted(
-                MigrateSlots.plan(topology, from, require(topology, target), amount), topology);
+        return checked(
+                MigrateSlots.plan(topology, from, require(topology, target), amount), snapshot);
     }
 
     public Plan failover(String name, boolean force) throws Refused {
         var snapshot = settled();
-        return plans.keep(Failover.plan(snapshot, require(snapshot.topology(), name), force));
+        return checked(
+                Failover.plan(snapshot, require(snapshot.topology(), name), force), snapshot);
     }
 
     /// {@return the plan with this id}
@@ -267,8 +283,63 @@ public final class Changes {
                                 "clusterctl status"));
     }
 
-    /// Counts the keys that a plan moves, and keeps the plan. {@return it with that number}
-    private Plan counted(Plan plan, Topology topology) throws Refused {
+    /// Checks that the nodes can take what a plan sends them, and keeps the plan. {@return it with its warnings and its number of keys}
+    private Plan checked(Plan plan, ClusterSnapshot snapshot) throws Refused {
+        var warnings = new ArrayList<>(plan.warnings());
+        try {
+            PlanCheck check = awaitReplicas(plan, snapshot);
+            warnings.addAll(check.checkMoves());
+            warnings.addAll(check.smallReplicas());
+        } catch (NodeException e) {
+            throw new Refused(
+                    Refused.Code.UNREACHABLE,
+                    "memory cannot be checked: " + e.text(),
+                    e.adviceOr("clusterctl check"));
+        }
+        long keys = countKeys(plan, snapshot.topology());
+        return plans.keep(
+                new Plan(
+                        plan.kind(),
+                        plan.fingerprint(),
+                        plan.steps(),
+                        plan.shards(),
+                        warnings,
+                        keys,
+                        plan.hash()));
+    }
+
+    /// {@return a check on the first snapshot in which the replicas of the plan's targets are in sync}
+    private PlanCheck awaitReplicas(Plan plan, ClusterSnapshot first)
+            throws Refused, NodeException {
+        Pacer pacer = runner.pacer();
+        long deadlineNs = pacer.nowNs() + REPLICA_WAIT.toNanos();
+        for (ClusterSnapshot snapshot = first; ; snapshot = snapshot()) {
+            var check = new PlanCheck(client, snapshot, plan);
+            try {
+                check.requireReplicasInSync();
+                return check;
+            } catch (NodeException e) {
+                if (e.reason() != NodeException.Reason.REPLICA_NOT_IN_SYNC) {
+                    throw e;
+                }
+                if (pacer.nowNs() - deadlineNs >= 0 || Thread.currentThread().isInterrupted()) {
+                    throw new Refused(
+                            Refused.Code.PRECONDITION,
+                            "slots cannot move to "
+                                    + e.text()
+                                    + ", so a failover would lose their keys",
+                            "clusterctl status --watch (run the command again when the replica is in sync, or remove it)");
+                }
+            }
+            try {
+                pacer.pause(REPLICA_POLL, new CountDownLatch(1));
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private long countKeys(Plan plan, Topology topology) throws Refused {
         long keys = 0;
         for (Step.MoveSlots move : plan.moves()) {
             var source = topology.node(move.source().primary());
@@ -283,14 +354,6 @@ public final class Changes {
                 }
             }
         }
-        return plans.keep(
-                new Plan(
-                        plan.kind(),
-                        plan.fingerprint(),
-                        plan.steps(),
-                        plan.shards(),
-                        plan.warnings(),
-                        keys,
-                        plan.hash()));
+        return keys;
     }
 }

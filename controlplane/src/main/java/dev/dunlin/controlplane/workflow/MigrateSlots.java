@@ -108,18 +108,29 @@ final class MigrateSlots {
             throw new Refused(
                     Refused.Code.PRECONDITION, "nobody owns slots " + missing, "clusterctl check");
         }
-        for (ClusterNode node : topology.nodes()) {
+        for (ClusterNode node : topology.primaries()) {
             for (OpenSlot open : node.openSlots()) {
                 boolean elsewhere =
-                        open instanceof OpenSlot.Migrating(int slot, var peer)
+                        open instanceof OpenSlot.Migrating(int slot, _)
                                 && slots.contains(slot)
                                 && node.slots().contains(slot)
-                                && !peer.equals(target.id());
+                                && !topology.destination(node, slot).equals(target.id());
                 if (elsewhere) {
                     throw new Refused(
                             Refused.Code.PRECONDITION,
                             "slot " + open.slot() + " is being moved to another node: " + open,
                             "clusterctl check");
+                }
+                if (slots.contains(open.slot())
+                        && !target.slots().contains(open.slot())
+                        && topology.isLeftOver(node, open)) {
+                    throw new Refused(
+                            Refused.Code.PRECONDITION,
+                            node.name()
+                                    + " may have stale keys of slot "
+                                    + open.slot()
+                                    + ", which a migration would bring back",
+                            "clusterctl check (it prints the command that deletes them)");
                 }
             }
         }

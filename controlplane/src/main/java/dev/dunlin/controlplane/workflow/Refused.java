@@ -11,6 +11,8 @@ public final class Refused extends Exception {
         NOT_FOUND,
         /// The state of the cluster does not allow this.
         PRECONDITION,
+        /// A node would get more data than its memory limit allows.
+        NO_ROOM,
         /// The cluster has changed since the plan was made.
         STALE_PLAN,
         /// Another workflow is running.

@@ -55,9 +55,9 @@ final class SlotChanges {
                 .toList();
     }
 
-    /// Refuses while slots are open: the half-moved ones have to be settled first.
+    /// Refuses while slots are open: the half-moved ones have to be settled first. A replica's marks have no effect.
     static void requireNoOpenSlots(Topology topology) throws Refused {
-        for (ClusterNode node : topology.nodes()) {
+        for (ClusterNode node : topology.primaries()) {
             if (!node.openSlots().isEmpty()) {
                 throw new Refused(
                         Refused.Code.PRECONDITION,

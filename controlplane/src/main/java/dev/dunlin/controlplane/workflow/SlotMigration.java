@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +52,10 @@ final class SlotMigration {
     private List<HostPort> others = List.of();
     private final BatchSize batch = new BatchSize();
     private final SlotPace pace;
+    private final TargetGuard guard;
+
+    /// Null before the first look at the nodes.
+    private @Nullable MigrationTarget targetShard;
 
     /// Whether the copy at the source is the newer one whenever both ends hold a key.
     ///
@@ -66,6 +72,7 @@ final class SlotMigration {
         this.source = placeholder(step.source().primary());
         this.target = placeholder(step.target().primary());
         this.pace = new SlotPace(context);
+        this.guard = new TargetGuard(context.client());
     }
 
     private static ClusterNode placeholder(NodeId id) {
@@ -92,28 +99,74 @@ final class SlotMigration {
                         context.meter()
                                 .keysExpected(
                                         context.client().countKeys(address(source), pending)));
-        if (!slots.closed.isEmpty()) {
-            SlotSet arrived = moveWhole(slots.closed);
-            if (arrived.equals(pending)) {
-                return;
-            }
-            // More may have arrived than is known, and either end may have changed.
-            SlotSet counted = slots.done.union(arrived);
-            slots = sort();
-            context.meter().slotsSkipped(slots.done.minus(counted).count());
-        }
+        slots = moveWhole(slots);
         SlotSet left = slots.pending();
         for (int slot = left.next(0); slot >= 0; slot = left.next(slot + 1)) {
             context.stopIfCancelled();
             moveSlot(slot, slots.unsettled.contains(slot));
         }
+        requireNoEvictions();
     }
 
-    private SlotSet moveWhole(SlotSet slots) throws Failure.StepCancelled, InterruptedException {
-        HostPort from = source.address();
-        return from == null
-                ? SlotSet.EMPTY
-                : new WholeSlots(context, pace, from, target.id()).move(slots);
+    /// {@return what is left to be moved key by key}
+    private Sorted moveWhole(Sorted first)
+            throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        var failures = new Failures();
+        Sorted slots = first;
+        boolean again = true;
+        while (again && !slots.closed.isEmpty() && source.address() != null) {
+            var whole =
+                    new WholeSlots(
+                            context, pace, source.address(), target.id(), targetShard(), guard);
+            try {
+                whole.move(slots.closed);
+                again = false;
+            } catch (NodeException e) {
+                if (!whole.arrived().isEmpty()) {
+                    failures.progressed();
+                }
+                failures.failed(e, slots.closed.minus(whole.arrived()).next(0));
+            }
+            SlotSet counted = slots.done.union(whole.arrived());
+            if (whole.arrived().equals(slots.pending())) {
+                return new Sorted(counted, SlotSet.EMPTY, SlotSet.EMPTY, SlotSet.EMPTY);
+            }
+            // More may have arrived than is known, and either end may have changed.
+            slots = sort();
+            context.meter().slotsSkipped(slots.done.minus(counted).count());
+        }
+        return slots;
+    }
+
+    private MigrationTarget targetShard() {
+        return Objects.requireNonNull(targetShard);
+    }
+
+    private void requireNoEvictions() throws Failure.StepFailed {
+        try {
+            guard.atEnd(targetShard());
+        } catch (NodeException e) {
+            if (e.reason() == Reason.NO_ROOM) {
+                throw new Failure.StepFailed(
+                        e.reason().name(),
+                        e.text(),
+                        "the slots of this step belong to " + target.name(),
+                        remedy(e));
+            }
+            LOG.warn("evictions of the target not checked reason=\"{}\"", e.text());
+        }
+    }
+
+    private String remedy(NodeException e) {
+        return switch (e.reason()) {
+            case NO_ROOM ->
+                    "raise maxmemory in the shard of "
+                            + target.name()
+                            + " or delete keys there, then clusterctl workflow retry WORKFLOW";
+            case REPLICA_NOT_IN_SYNC ->
+                    "clusterctl workflow retry WORKFLOW (when clusterctl status shows the replica in sync, or after removing it)";
+            default -> "clusterctl workflow retry WORKFLOW (after clusterctl check)";
+        };
     }
 
     /// What the slots of this step need, as seen by a fresh look at the nodes.
@@ -149,7 +202,7 @@ final class SlotMigration {
     }
 
     private static boolean isOpen(Topology topology, int slot) {
-        return topology.nodes().stream().anyMatch(node -> hasMark(node, slot));
+        return topology.primaries().stream().anyMatch(node -> hasMark(node, slot));
     }
 
     @FunctionalInterface
@@ -174,7 +227,7 @@ final class SlotMigration {
                         e.reason().name(),
                         "slot " + slot + ": " + e.text(),
                         leave(slot).text(),
-                        "clusterctl workflow retry WORKFLOW (after clusterctl check)");
+                        remedy(e));
             }
             if (e.reason() == Reason.UNREACHABLE) {
                 sourceIsNewer = false;
@@ -242,6 +295,7 @@ final class SlotMigration {
                         case MOVE -> {}
                     }
                 }
+                guard.beforeSlots(targetShard(), address(source), SlotSet.of(slot));
                 if (!opened) {
                     if (sourceRun.isEmpty()) {
                         sourceRun = runOf(source);
@@ -297,14 +351,19 @@ final class SlotMigration {
             if (keys.isEmpty()) {
                 return;
             }
+            long questionNs = context.pacer().nowNs() - askedNs;
+            if (moved.keys > 0) {
+                guard.betweenBatches(targetShard());
+            }
             long startNs = context.pacer().nowNs();
             migrate(slot, database, keys);
+            guard.keysMoved();
             long tookNs = context.pacer().nowNs() - startNs;
             moved.keys += keys.size();
             moved.tookNs += tookNs;
             failures.progressed();
             context.meter().keysMoved(keys.size(), tookNs);
-            batch.moved(keys.size(), tookNs, startNs - askedNs);
+            batch.moved(keys.size(), tookNs, questionNs);
             if (keys.size() < keysMax) {
                 // If a key has been added since, the source will refuse to give the slot away.
                 return;
@@ -426,6 +485,7 @@ final class SlotMigration {
         }
         source = newSource;
         target = newTarget;
+        targetShard = MigrationTarget.of(snapshot, target.id(), address(target));
         var rest = new ArrayList<HostPort>();
         for (ClusterNode node : topology.primaries()) {
             if (node.isUsable()
@@ -522,7 +582,21 @@ final class SlotMigration {
     /// Closes the slot if none of its keys has left the source. {@return the state it is in now}
     private Left leave(int slot) {
         try {
-            var owner = context.snapshot().topology().ownerOf(slot);
+            ClusterSnapshot snapshot = context.snapshot();
+            var owner = snapshot.topology().ownerOf(slot);
+            boolean closed =
+                    snapshot.answerOf(source).isPresent()
+                            && snapshot.answerOf(target).isPresent()
+                            && !isOpen(snapshot.topology(), slot);
+            if (closed && owner.isPresent() && owner.get().id().equals(source.id())) {
+                return new Left(
+                        true,
+                        "slot "
+                                + slot
+                                + " and those after it stay with "
+                                + source.name()
+                                + "; none is half moved");
+            }
             if (owner.isPresent() && owner.get().id().equals(target.id())) {
                 return new Left(
                         !hasMark(owner.get(), slot),

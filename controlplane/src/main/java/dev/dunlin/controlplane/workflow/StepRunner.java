@@ -214,6 +214,10 @@ final class StepRunner {
                 step.text(),
                 () -> {
                     ClusterNode holder = self(context, step.holder());
+                    if (!holder.isPrimary()) {
+                        // A replica has its primary's keys, and its marks have no effect.
+                        return null;
+                    }
                     var both = new Topology(List.of(holder, self(context, step.owner())));
                     for (OpenSlot open : holder.openSlots()) {
                         if (!step.slots().contains(open.slot())) {

@@ -5,16 +5,18 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.nodeclient.NodeClient.Transfer;
 import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Moves slots as a whole, which the nodes do by themselves where both ends know how (CLUSTER MIGRATESLOTS). Many slots go together, and
 /// clients never find one half moved.
 ///
-/// It gives up at the first trouble. What is left is then moved key by key; see [SlotMigration].
+/// It gives up at the first failure. What is left is then moved key by key (see [SlotMigration]), unless the target cannot keep the keys.
 ///
 /// Thread: that of the workflow.
 final class WholeSlots {
@@ -29,25 +31,45 @@ final class WholeSlots {
     private static final long POLL_MS_MIN = 2;
     private static final long POLL_MS_MAX = 200;
 
+    /// How a Dunlin target says that its replicas do not have the keys.
+    private static final Pattern REPLICAS = Pattern.compile("(?i)\\breplicas?\\b.* target");
+
     private final StepContext context;
     private final SlotPace pace;
     private final HostPort source;
     private final NodeId target;
+    private final MigrationTarget shard;
+    private final TargetGuard guard;
+    private SlotSet arrived = SlotSet.EMPTY;
     private int slotsAtOnce = SLOTS_START;
 
     /// Whether the source may be moving slots now.
     private boolean ordered;
 
-    WholeSlots(StepContext context, SlotPace pace, HostPort source, NodeId target) {
+    WholeSlots(
+            StepContext context,
+            SlotPace pace,
+            HostPort source,
+            NodeId target,
+            MigrationTarget shard,
+            TargetGuard guard) {
         this.context = context;
         this.pace = pace;
         this.source = source;
         this.target = target;
+        this.shard = shard;
+        this.guard = guard;
     }
 
     /// {@return the slots that are known to have arrived}
-    SlotSet move(SlotSet slots) throws Failure.StepCancelled, InterruptedException {
-        SlotSet arrived = SlotSet.EMPTY;
+    SlotSet arrived() {
+        return arrived;
+    }
+
+    /// Moves as many of the slots as it can.
+    ///
+    /// @throws NodeException when the target lacks memory or a replica is not in sync, so that key by key is no better
+    void move(SlotSet slots) throws NodeException, Failure.StepCancelled, InterruptedException {
         try {
             awaitEarlier(slots);
             SlotSet left = slots;
@@ -55,6 +77,7 @@ final class WholeSlots {
                 context.stopIfCancelled();
                 SlotSet next = first(left, pace.together(slotsAtOnce));
                 pace.await(next.count());
+                guard.beforeSlots(shard, source, next);
                 if (!moveTogether(next)) {
                     break;
                 }
@@ -62,12 +85,14 @@ final class WholeSlots {
                 left = left.minus(next);
             }
         } catch (NodeException e) {
+            if (e.reason() == Reason.NO_ROOM || e.reason() == Reason.REPLICA_NOT_IN_SYNC) {
+                throw e;
+            }
             LOG.info("slots are moved key by key reason=\"{}\"", e.text());
             if (ordered) {
                 endWhatIsRunning();
             }
         }
-        return arrived;
     }
 
     private void endWhatIsRunning() {
@@ -114,18 +139,14 @@ final class WholeSlots {
         context.client().migrateSlots(source, slots, target);
         for (long pollMs = POLL_MS_MIN; ; pollMs = Math.min(POLL_MS_MAX, pollMs * 2)) {
             context.pause(Duration.ofMillis(pollMs));
-            Optional<Transfer> transfer =
-                    context.client().transfers(source).stream()
-                            .filter(each -> each.slots().equals(slots))
-                            .filter(each -> each.target().equals(target))
-                            .findFirst();
+            Optional<Transfer> transfer = latest(source, slots);
             if (transfer.isEmpty()) {
                 // Another node has this address, or it has started anew.
                 return false;
             }
             switch (transfer.get().state()) {
                 case ARRIVED -> {
-                    arrived(slots.count(), keys, context.pacer().nowNs() - startNs);
+                    count(slots.count(), keys, context.pacer().nowNs() - startNs);
                     return true;
                 }
                 case FAILED -> {
@@ -134,6 +155,9 @@ final class WholeSlots {
                             "slots did not move as a whole slots=\"{}\" reason=\"{}\"",
                             slots,
                             transfer.get().text());
+                    throwIfRefused(transfer.get().text());
+                    // If the target has closed the connection, only it knows why.
+                    throwIfRefused(latest(shard.primary(), slots).map(Transfer::text).orElse(""));
                     return false;
                 }
                 case RUNNING -> {
@@ -145,8 +169,25 @@ final class WholeSlots {
         }
     }
 
-    private void arrived(int slots, long keys, long tookNs) {
+    private Optional<Transfer> latest(HostPort node, SlotSet slots) throws NodeException {
+        return context.client().transfers(node).stream()
+                .filter(each -> each.slots().equals(slots))
+                .filter(each -> each.target().equals(target))
+                .findFirst();
+    }
+
+    private void throwIfRefused(String reason) throws NodeException {
+        if (reason.contains("OOM")) {
+            throw new NodeException(shard.primary(), Reason.NO_ROOM, reason);
+        }
+        if (REPLICAS.matcher(reason).find()) {
+            throw new NodeException(shard.primary(), Reason.REPLICA_NOT_IN_SYNC, reason);
+        }
+    }
+
+    private void count(int slots, long keys, long tookNs) {
         if (keys > 0) {
+            guard.keysMoved();
             context.meter().keysMoved((int) Math.min(keys, Integer.MAX_VALUE), tookNs);
         }
         for (int i = 0; i < slots; i++) {

@@ -378,4 +378,8 @@ public final class WorkflowRunner implements AutoCloseable {
             }
         }
     }
+
+    Pacer pacer() {
+        return pacer;
+    }
 }

@@ -59,6 +59,25 @@ class ReconcilerTest {
     }
 
     @Test
+    void givenAScaleInThatDoesNotFit_whenKept_thenItWaitsUntilRestartsHaveRaisedTheLimits()
+            throws Exception {
+        keep(layout(4, 1), Fault.NONE, 0);
+        Layout smaller = layout(3, 1);
+        smaller.places().forEach(place -> cluster.at(place).maxMemory = 1000);
+        var slots = node(3, 0).slots;
+
+        try (var kept = new Kept(smaller, Fault.NONE, 0)) {
+            kept.turn();
+            assertThat(kept.reconciler.status()).contains("not enough memory");
+        }
+        assertThat(node(3, 0).slots).isEqualTo(slots);
+
+        platform.outdated.addAll(smaller.places());
+        keep(smaller, Fault.NONE, 0);
+        assertShards(3, 1);
+    }
+
+    @Test
     void givenMoreAndFewerReplicas_whenKept_thenTheyJoinAndLeave() throws Exception {
         keep(layout(3, 1), Fault.NONE, 0);
 
@@ -201,6 +220,7 @@ class ReconcilerTest {
         public void restart(HostPort place) {
             outdated.remove(place);
             restarted.add(place);
+            cluster.at(place).maxMemory = 0;
             if (!cluster.at(place).slots.isEmpty()) {
                 ledWhenRestarted.add(place);
             }

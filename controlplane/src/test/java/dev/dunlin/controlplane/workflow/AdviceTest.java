@@ -3,13 +3,20 @@ package dev.dunlin.controlplane.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.HealthChecks;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What `check` finds, and that its advice does no harm.
 class AdviceTest {
@@ -90,6 +97,97 @@ class AdviceTest {
                         assertThat(finding.severity()).isEqualTo(Finding.Severity.WARN);
                         assertThat(finding.remedy()).startsWith("clusterctl up");
                     });
+        }
+    }
+
+    /// Slot 100 belongs to 7001. The replicas of 7001 to 7003 are 7004 to 7006.
+    @ParameterizedTest
+    @CsvSource({
+        "7001, migrating, 7002", "7001, migrating, 7004", "7001, migrating, 7005",
+                "7001, importing, 7002",
+        "7002, importing, 7001", "7002, importing, 7003", "7002, importing, 7004",
+                "7002, migrating, 7003"
+    })
+    void givenAMarkLeftOnAPrimary_whenTheRemedyIsRun_thenItIsGoneAndNoStaleKeyIsLeft(
+            int port, String mark, int peer) throws Exception {
+        var cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        var holder = cluster.at(WorkflowFaultTest.at(port));
+        boolean importing = mark.equals("importing");
+        (importing ? holder.importing : holder.migrating)
+                .put(100, cluster.at(WorkflowFaultTest.at(peer)).id);
+        if (importing && port != 7001) {
+            holder.data.slot(100).put(WorkflowFaultTest.keyIn(100), "stale");
+        }
+        List<String> remedy =
+                List.of(check(cluster, Finding.Check.OPEN_SLOT).getFirst().remedy().split(" ", -1));
+
+        try (var harness =
+                new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+            Plan plan =
+                    harness.changes.reshard(
+                            remedy.contains("--from")
+                                    ? List.of(remedy.get(remedy.indexOf("--from") + 1))
+                                    : List.of(),
+                            remedy.get(remedy.indexOf("--to") + 1),
+                            0,
+                            SlotSet.parse(remedy.getLast()));
+            assertThat(harness.await(harness.changes.start(plan, "", "", 0)).failure()).isNull();
+        }
+
+        assertThat(cluster.verify()).isEmpty();
+        assertThat(cluster.nodes.values())
+                .noneMatch(node -> node.data.keys(100).containsValue("stale"));
+    }
+
+    @Test
+    void givenAMarkLeftOnAReplica_whenItsSlotIsMoved_thenTheMarkIsNoObstacle() throws Exception {
+        var cluster = WorkflowFaultTest.Scenario.MIGRATE_WHOLE.cluster();
+        cluster.at(WorkflowFaultTest.at(7006))
+                .importing
+                .put(100, cluster.at(WorkflowFaultTest.at(7001)).id);
+
+        assertThat(check(cluster, Finding.Check.OPEN_SLOT)).isEmpty();
+        try (var harness =
+                new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+            Plan plan = harness.changes.rebalance(Map.of("127.0.0.1:7001", 0.0), 0, false);
+            assertThat(harness.await(harness.changes.start(plan, "", "", 0)).failure()).isNull();
+        }
+        assertThat(cluster.verify()).isEmpty();
+    }
+
+    @Test
+    void givenAPrimaryWithoutAnAddress_whenChecked_thenThatIsAnError() throws Exception {
+        var cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        cluster.at(WorkflowFaultTest.at(7002)).noAddress = true;
+
+        assertThat(check(cluster, Finding.Check.NODE_UNREACHABLE))
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.severity()).isEqualTo(Finding.Severity.ERROR);
+                    assertThat(finding.evidence()).contains("noaddr");
+                });
+    }
+
+    @Test
+    void givenAnotherMemberAtAPrimarysAddress_whenChecked_thenThatIsAnErrorAndItsSlotsAreNotServed()
+            throws Exception {
+        var cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        try (var harness =
+                new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+            ClusterSnapshot healthy = harness.changes.snapshot();
+            var reports = new TreeMap<HostPort, ClusterSnapshot.Report>(healthy.reports());
+            reports.put(
+                    WorkflowFaultTest.at(7002),
+                    healthy.answered(WorkflowFaultTest.at(7006)).orElseThrow());
+            var snapshot = new ClusterSnapshot(healthy.topology(), reports);
+
+            assertThat(HealthChecks.run(snapshot, false))
+                    .anyMatch(finding ->
+                            finding.severity() == Finding.Severity.ERROR
+                                    && finding.evidence()
+                                            .contains("another node has this address"));
+            assertThat(snapshot.served())
+                    .isEqualTo(cluster.at(WorkflowFaultTest.at(7002)).slots.complement());
         }
     }
 }

@@ -34,6 +34,7 @@ public final class FakeCluster {
     private final Map<NodeId, Node> lost = new TreeMap<>();
 
     static final int BAN_ROUNDS = 100;
+    static final int KEY_BYTES = 1000;
 
     /// Slots whose new keys clients were sent to a node that did not take them yet.
     final TreeSet<Integer> sentTooEarly = new TreeSet<>();
@@ -82,6 +83,17 @@ public final class FakeCluster {
 
         /// Whether it is connected to its primary.
         boolean linkUp = true;
+
+        /// Its `maxmemory`, 0 for none. A key takes [#KEY_BYTES].
+        public long maxMemory;
+
+        long evictedKeys;
+
+        /// If not empty, a move of whole slots to this node fails with this text.
+        String importRefusal = "";
+
+        /// Whether the others have lost its address.
+        boolean noAddress;
 
         /// Calls that will find no connection.
         int refusals;
@@ -228,7 +240,7 @@ public final class FakeCluster {
         var slots = self ? node.slots : node.slots.minus(claimedByGreater(viewer, node));
         return new ClusterNode(
                 node.id,
-                node.address,
+                node.noAddress ? null : node.address,
                 null,
                 node.address.port() + 10_000,
                 NodeFlags.of(flags),
@@ -305,6 +317,16 @@ public final class FakeCluster {
             if (transfer.state() == NodeClient.Transfer.State.RUNNING) {
                 Node target = byId(transfer.target());
                 SlotSet slots = transfer.slots();
+                if (!target.importRefusal.isEmpty()) {
+                    source.transfers.set(
+                            i,
+                            new NodeClient.Transfer(
+                                    slots,
+                                    target.id,
+                                    NodeClient.Transfer.State.FAILED,
+                                    target.importRefusal));
+                    continue;
+                }
                 boolean arrives =
                         target.up
                                 && target.isPrimary()

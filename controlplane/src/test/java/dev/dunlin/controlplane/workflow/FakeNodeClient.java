@@ -148,6 +148,15 @@ public final class FakeNodeClient implements NodeClient {
                     info.put("role", node.isPrimary() ? "master" : "slave");
                     info.put("master_link_status", node.linkUp ? "up" : "down");
                     info.put("slave_repl_offset", "1");
+                    long keys = node.data.bySlot.values().stream().mapToLong(Map::size).sum();
+                    info.put("used_memory", Long.toString(keys * FakeCluster.KEY_BYTES));
+                    info.put("maxmemory", Long.toString(node.maxMemory));
+                    info.put("evicted_keys", Long.toString(node.evictedKeys));
+                    for (FakeCluster.Node other : cluster.nodes.values()) {
+                        if (node.id.equals(other.primary) && other.up && other.linkUp) {
+                            info.put("slave" + other.address.port(), "state=online,offset=1,lag=0");
+                        }
+                    }
                     if (node.staleClientWrites > 0 && ++node.looks % node.looksPerStaleWrite == 0) {
                         node.staleClientWrites--;
                         node.redirects++;
@@ -472,6 +481,11 @@ public final class FakeNodeClient implements NodeClient {
                     slots.forEach(slot -> count[0] += node.data.keys(slot).size());
                     return count[0];
                 });
+    }
+
+    @Override
+    public long measureKeys(HostPort address, SlotSet slots) throws NodeException {
+        return countKeys(address, slots) * FakeCluster.KEY_BYTES;
     }
 
     @Override

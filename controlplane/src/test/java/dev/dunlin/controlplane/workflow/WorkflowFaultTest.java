@@ -122,7 +122,7 @@ class WorkflowFaultTest {
         });
     }
 
-    private static String keyIn(int slot) {
+    static String keyIn(int slot) {
         return keysIn(slot).findFirst().orElseThrow();
     }
 

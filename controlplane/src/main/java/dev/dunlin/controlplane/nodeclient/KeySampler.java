@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.nodeclient;
+
+import static dev.dunlin.controlplane.nodeclient.NodeConnections.CODEC;
+import static dev.dunlin.controlplane.nodeclient.NodeConnections.COMMAND_TIMEOUT;
+
+import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.topology.HostPort;
+import io.lettuce.core.RedisFuture;
+import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.output.CommandOutput;
+import io.lettuce.core.output.IntegerOutput;
+import io.lettuce.core.output.ValueListOutput;
+import io.lettuce.core.protocol.CommandArgs;
+import io.lettuce.core.protocol.CommandType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/// Estimates the memory of slots in one database of a node. Every slot is sampled, because one slot can hold most of a node's data.
+///
+/// Thread: the caller's.
+final class KeySampler {
+    private static final int SAMPLES = 16_384;
+    private static final int SAMPLES_PER_SLOT_MIN = 4;
+    private static final int PIPELINE_KEYS_MAX = 1024;
+
+    private record SlotKeys(RedisFuture<Long> count, RedisFuture<List<byte[]>> sample) {}
+
+    private record SlotSizes(long count, List<RedisFuture<Long>> sizes) {}
+
+    private final NodeConnections connections;
+    private final HostPort node;
+    private final StatefulRedisConnection<byte[], byte[]> connection;
+
+    KeySampler(NodeConnections connections, HostPort node, int database) throws NodeException {
+        this.connections = connections;
+        this.node = node;
+        this.connection = connections.to(node, database);
+    }
+
+    long measure(SlotSet slots) throws NodeException {
+        int perSlot =
+                Math.clamp(
+                        SAMPLES / Math.max(1, slots.count()),
+                        SAMPLES_PER_SLOT_MIN,
+                        PIPELINE_KEYS_MAX);
+        long bytes = 0;
+        int slot = slots.next(0);
+        while (slot >= 0) {
+            var batch = new ArrayList<SlotKeys>();
+            for (;
+                    slot >= 0 && batch.size() < PIPELINE_KEYS_MAX / perSlot;
+                    slot = slots.next(slot + 1)) {
+                batch.add(
+                        new SlotKeys(
+                                send(
+                                        CommandType.CLUSTER,
+                                        new IntegerOutput<>(CODEC),
+                                        args("COUNTKEYSINSLOT").add(slot)),
+                                send(
+                                        CommandType.CLUSTER,
+                                        new ValueListOutput<>(CODEC),
+                                        args("GETKEYSINSLOT").add(slot).add(perSlot))));
+            }
+            bytes += measure(batch);
+        }
+        return bytes;
+    }
+
+    private long measure(List<SlotKeys> batch) throws NodeException {
+        var slots = new ArrayList<SlotSizes>();
+        for (SlotKeys slot : batch) {
+            var sizes = new ArrayList<RedisFuture<Long>>();
+            for (byte[] key : await(slot.sample())) {
+                sizes.add(
+                        send(
+                                CommandType.MEMORY,
+                                new IntegerOutput<>(CODEC),
+                                args("USAGE").add(key)));
+            }
+            slots.add(new SlotSizes(await(slot.count()), sizes));
+        }
+        long bytes = 0;
+        for (SlotSizes slot : slots) {
+            long sampled = 0;
+            for (RedisFuture<Long> size : slot.sizes()) {
+                // Nil for a key that has been deleted since.
+                sampled += Objects.requireNonNullElse(await(size), 0L);
+            }
+            bytes += sampled * slot.count() / Math.max(1, slot.sizes().size());
+        }
+        return bytes;
+    }
+
+    private static CommandArgs<byte[], byte[]> args(String subcommand) {
+        return new CommandArgs<>(CODEC).add(subcommand);
+    }
+
+    private <T> RedisFuture<T> send(
+            CommandType command,
+            CommandOutput<byte[], byte[], T> output,
+            CommandArgs<byte[], byte[]> args)
+            throws NodeException {
+        return connections.send(node, connection, command, output, args);
+    }
+
+    private <T> T await(RedisFuture<T> future) throws NodeException {
+        return connections.await(node, connection, future, COMMAND_TIMEOUT);
+    }
+}

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow;
+
+import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.NodeClient;
+import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.nodeclient.NodeMemory;
+import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.HostPort;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Compares the data that a plan sends to each node with that node's memory limit, before anything changes.
+///
+/// Thread: the caller's; it asks the nodes and blocks.
+final class PlanCheck {
+    private final NodeClient client;
+    private final ClusterSnapshot snapshot;
+    private final Plan plan;
+    private final Map<NodeId, Long> incomingBytes = new HashMap<>();
+
+    PlanCheck(NodeClient client, ClusterSnapshot snapshot, Plan plan) {
+        this.client = client;
+        this.snapshot = snapshot;
+        this.plan = plan;
+    }
+
+    /// Throws unless the replicas of all shards that get slots are in sync.
+    void requireReplicasInSync() throws NodeException {
+        for (NodeId id : targets()) {
+            MigrationTarget target = target(id);
+            target.requireReplicasInSync(info(target.primary()));
+        }
+    }
+
+    /// {@return a warning for each shard that would be nearly full} Throws [Refused] if the slots do not fit.
+    List<String> checkMoves() throws Refused, NodeException {
+        var warnings = new ArrayList<String>();
+        for (NodeId id : targets()) {
+            MigrationTarget target = target(id);
+            NodeMemory memory = NodeMemory.of(info(target.primary()));
+            if (!target.demand(memory, incomingBytesMax(id)).isTight() || incomingBytes(id) == 0) {
+                continue;
+            }
+            var demand = target.demand(memory, incomingBytes(id));
+            if (!demand.fits()) {
+                throw noRoom(
+                        demand.text(),
+                        "raise maxmemory on that node, delete keys, or add a shard (clusterctl add-node)");
+            }
+            if (demand.isTight()) {
+                warnings.add("nearly full: " + demand.text());
+            }
+        }
+        return warnings;
+    }
+
+    /// {@return a sentence for each node that the plan attaches or promotes, and whose limit is too low for its shard's data}
+    List<String> smallReplicas() {
+        var found = new ArrayList<String>();
+        for (Step step : plan.steps()) {
+            if (step instanceof Step.AttachReplica(Step.Member replica, Step.Member primary)) {
+                tooSmall(replica, primary).ifPresent(found::add);
+            } else if (step instanceof Step.Promote(Step.Member replica, Step.Member primary, _)) {
+                tooSmall(replica, primary).ifPresent(found::add);
+            }
+        }
+        return found;
+    }
+
+    private Optional<String> tooSmall(Step.Member replica, Step.Member primary) {
+        var answer = snapshot.topology().node(primary.id()).flatMap(snapshot::answerOf);
+        if (answer.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            NodeMemory memory = NodeMemory.of(answer.get().info());
+            long limit = NodeMemory.of(info(replica.address())).limitBytes();
+            // A cache is always full, and a replica of the same size is right for it.
+            if (limit >= memory.limitBytes()) {
+                return Optional.empty();
+            }
+            long bytes = memory.usedBytesWith(incomingBytes(primary.id()));
+            return NodeMemory.fits(bytes, limit)
+                    ? Optional.empty()
+                    : Optional.of(
+                            NodeMemory.comparison(replica.address(), bytes, limit)
+                                    + ", so as a primary it would evict keys or refuse writes");
+        } catch (NodeException _) {
+            // The step itself waits for the node, or reports that it is down.
+            return Optional.empty();
+        }
+    }
+
+    static Refused noRoom(String text, String next) {
+        return new Refused(Refused.Code.NO_ROOM, "not enough memory: " + text, next);
+    }
+
+    private List<NodeId> targets() {
+        return plan.moves().stream()
+                .map(move -> move.target().primary())
+                .distinct()
+                .filter(id -> !movesTo(id).isEmpty())
+                .toList();
+    }
+
+    /// Leaves out the steps that only close the marks of slots that have arrived.
+    private List<Step.MoveSlots> movesTo(NodeId id) {
+        return plan.moves().stream()
+                .filter(move -> move.target().primary().equals(id))
+                .filter(move ->
+                        snapshot.topology()
+                                .node(id)
+                                .filter(target -> target.slots().containsAll(move.slots()))
+                                .isEmpty())
+                .toList();
+    }
+
+    /// {@return all that the sources have, which is known without sampling keys}
+    private long incomingBytesMax(NodeId id) throws NodeException {
+        long bytes = 0;
+        for (Step.MoveSlots move : movesTo(id)) {
+            bytes += NodeMemory.of(info(address(move.source().primary()))).usedBytes();
+        }
+        return bytes;
+    }
+
+    private long incomingBytes(NodeId id) throws NodeException {
+        Long known = incomingBytes.get(id);
+        if (known != null) {
+            return known;
+        }
+        long bytes = 0;
+        for (Step.MoveSlots move : movesTo(id)) {
+            bytes +=
+                    MigrationTarget.measure(client, address(move.source().primary()), move.slots());
+        }
+        incomingBytes.put(id, bytes);
+        return bytes;
+    }
+
+    private MigrationTarget target(NodeId id) throws NodeException {
+        return MigrationTarget.of(snapshot, id, address(id));
+    }
+
+    /// The node is a member, or joins in this plan.
+    private HostPort address(NodeId id) throws NodeException {
+        for (Step step : plan.steps()) {
+            if (step instanceof Step.JoinNodes join && join.nodes().getFirst().id().equals(id)) {
+                return join.nodes().getFirst().address();
+            }
+        }
+        return snapshot.topology()
+                .node(id)
+                .map(ClusterNode::address)
+                .orElseThrow(() ->
+                        new NodeException(
+                                snapshot.reports().keySet().iterator().next(),
+                                NodeException.Reason.UNKNOWN_NODE,
+                                "the address of " + id + " is not known"));
+    }
+
+    private Map<String, String> info(HostPort address) throws NodeException {
+        var answer = snapshot.answered(address);
+        return answer.isPresent() ? answer.get().info() : client.info(address);
+    }
+}

@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow;
+
+import static dev.dunlin.controlplane.workflow.WorkflowFaultTest.at;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Plans and migrations whose target could lose keys: it lacks memory, or has a replica that is not in sync.
+class TargetCheckTest {
+    /// Belongs to 7001, and has 1 MB. Each shard has less than 0.1 MB besides.
+    private static final int SLOT = Slot.ofKey("b".getBytes(StandardCharsets.UTF_8));
+
+    private final FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+    private final FakeNodeClient client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
+    private final FakeCluster.Node source = cluster.at(at(7001));
+    private final FakeCluster.Node target = cluster.at(at(7002));
+    private final FakeCluster.Node replica = cluster.at(at(7005));
+    private Harness harness;
+
+    @BeforeEach
+    void start(@TempDir Path temp) throws IOException {
+        for (int i = 0; i < 1000; i++) {
+            source.data.slot(SLOT).put("{b}" + i, "v");
+            cluster.acknowledged.put("{b}" + i, "v");
+        }
+        harness = new Harness(temp, cluster, client);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        harness.close();
+    }
+
+    private Plan reshard() throws Refused {
+        return harness.changes.reshard(List.of(), "127.0.0.1:7002", 0, SlotSet.of(SLOT));
+    }
+
+    private Failure failureOf(Plan plan) throws Exception {
+        return requireNonNull(harness.await(harness.changes.start(plan, "", "", 0)).failure());
+    }
+
+    private void assertRetrySucceeds() throws Exception {
+        var retried = harness.runner.retry(harness.runner.list(1).getFirst().id());
+        assertThat(harness.await(retried).state()).isEqualTo(Workflow.State.SUCCEEDED);
+        assertThat(target.slots.contains(SLOT)).isTrue();
+        assertThat(cluster.verify()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {7002, 7005})
+    void givenASmallTargetOrReplica_whenSlotsAreToMoveThere_thenEveryPlanIsRefused(int port) {
+        cluster.at(at(port)).maxMemory = 500_000;
+
+        String text = "127.0.0.1:" + port + " would use about";
+
+        assertThatThrownBy(this::reshard).hasMessageContaining(text);
+        assertThatThrownBy(() ->
+                        harness.changes.rebalance(
+                                Map.of("127.0.0.1:7001", 0.0, "127.0.0.1:7003", 0.0), 0, false))
+                .hasMessageContaining(text);
+    }
+
+    @Test
+    void givenSmallShards_whenAPrimaryIsToBeRemoved_thenThePlanIsRefused() {
+        target.maxMemory = 500_000;
+        cluster.at(at(7003)).maxMemory = 500_000;
+
+        assertThatThrownBy(() -> harness.changes.removeNode("127.0.0.1:7001"))
+                .hasMessageContaining("not enough memory");
+    }
+
+    @Test
+    void givenASmallNewNode_whenItIsToGetData_thenThePlanIsRefused() {
+        cluster.addNode(7007).maxMemory = 10_000;
+
+        assertThatThrownBy(() -> harness.changes.addNode(at(7007), false, "", true))
+                .hasMessageContaining("not enough memory");
+        assertThatThrownBy(() -> harness.changes.addNode(at(7007), true, "127.0.0.1:7001", false))
+                .hasMessageContaining("not enough memory");
+    }
+
+    @Test
+    void givenAFullCache_whenAReplicaOfTheSameSizeIsAdded_thenThePlanHasNoWarning() throws Refused {
+        source.maxMemory = 1_000_000;
+        cluster.addNode(7007).maxMemory = 1_000_000;
+
+        assertThat(harness.changes.addNode(at(7007), true, "127.0.0.1:7001", false).warnings())
+                .isEmpty();
+    }
+
+    @Test
+    void givenASmallReplica_whenItIsAttachedOrPromoted_thenThePlanWarns() throws Refused {
+        replica.maxMemory = 10_000;
+
+        assertThat(harness.changes.attach(replica.id, source.id).warnings())
+                .singleElement()
+                .asString()
+                .contains("would evict keys");
+        assertThat(harness.changes.failover("127.0.0.1:7005", false).warnings())
+                .singleElement()
+                .asString()
+                .contains("would evict keys");
+    }
+
+    @Test
+    void givenATargetThatWouldBeNearlyFull_whenPlanned_thenThePlanWarns() throws Refused {
+        target.maxMemory = 1_140_000;
+
+        assertThat(reshard().warnings()).singleElement().asString().startsWith("nearly full");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void givenALimitLoweredAfterPlanning_whenStarted_thenNoKeyMoves(boolean whole)
+            throws Exception {
+        cluster.movesWholeSlots = whole;
+        Plan plan = reshard();
+        target.maxMemory = 500_000;
+
+        Failure failure = failureOf(plan);
+
+        assertThat(failure.code()).isEqualTo("NO_ROOM");
+        assertThat(failure.nextCommand()).contains("raise maxmemory", "workflow retry wf-");
+        assertThat(source.data.keys(SLOT)).hasSizeGreaterThanOrEqualTo(1000);
+        assertThat(cluster.verify()).isEmpty();
+        target.maxMemory = 0;
+        assertRetrySucceeds();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Target node replied with error: -OOM command not allowed, NO_ROOM",
+        "Target node replied with error: -ERR Replicas of the target node do not keep up, REPLICA_NOT_IN_SYNC"
+    })
+    void givenATargetThatRefusesWholeSlots_whenMoved_thenTheyAreNotMovedKeyByKey(
+            String refusal, String code) throws Exception {
+        cluster.movesWholeSlots = true;
+        target.importRefusal = refusal;
+
+        Failure failure = failureOf(reshard());
+
+        assertThat(failure.code()).isEqualTo(code);
+        assertThat(failure.stateNow()).contains("none is half moved");
+        assertThat(client.firstSetSlot()).isZero();
+        assertThat(cluster.verify()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"full, NO_ROOM", "evicts, NO_ROOM", "link, REPLICA_NOT_IN_SYNC"})
+    void givenAMigrationKeyByKey_whenTheTargetBecomesUnsafe_thenItStopsAfterThatBatch(
+            String fault, String code) throws Exception {
+        client.afterMigrate =
+                () -> {
+                    target.maxMemory = fault.equals("full") ? 1000 : 0;
+                    target.evictedKeys = fault.equals("evicts") ? 1 : 0;
+                    replica.linkUp = !fault.equals("link");
+                };
+
+        Failure failure = failureOf(reshard());
+
+        assertThat(failure.code()).isEqualTo(code);
+        assertThat(failure.stateNow()).contains("half moved:");
+        assertThat(failure.nextCommand()).contains("workflow retry wf-");
+        assertThat(source.data.keys(SLOT)).hasSizeGreaterThan(950);
+        target.maxMemory = 0;
+        replica.linkUp = true;
+        assertRetrySucceeds();
+    }
+
+    @Test
+    void givenAReplicaThatIsNotInSync_whenPlanned_thenItIsRefusedUnlessTheReplicaHasFailed()
+            throws Refused {
+        replica.linkUp = false;
+
+        assertThatThrownBy(this::reshard)
+                .hasMessageContaining("replica 127.0.0.1:7005 is not in sync");
+
+        replica.failed = true;
+        assertThat(reshard().slotsToMove()).isEqualTo(1);
+    }
+}
