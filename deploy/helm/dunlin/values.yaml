@@ -100,8 +100,8 @@ logFormat: text
 memory:
   # -- Percentage of the memory limit that `maxmemory` gets; the rest is for the JVM, buffers and fragmentation.
   maxmemoryPercent: 60
-  # -- Java heap of a node in MiB. The data is outside it, so it need not grow with the data.
-  heapMiB: 256
+  # -- Java heap of a node in MiB. It holds scripts and the state of clients, not data; 0 means an eighth of the memory limit if that is left, from 256 to 8192.
+  heapMiB: 0
   # -- Buffers of connections and replicas in MiB, outside the heap and `maxmemory`; 0 means 12 % of the memory limit, at least 128.
   directMiB: 0
 

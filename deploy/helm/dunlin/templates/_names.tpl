@@ -114,6 +114,13 @@ argocd.argoproj.io/sync-options: Prune=false
 {{- .Values.memory.directMiB | default (max 128 (div (mul $limit 12) 104857600)) -}}
 {{- end -}}
 
+{{/* By default an eighth of the limit, but no more than maxmemory, the buffers and 128 MiB for the JVM itself leave. */}}
+{{- define "dunlin.heapMiB" -}}
+{{- $limit := include "dunlin.bytes" .Values.resources.limits.memory | int64 -}}
+{{- $leftMiB := sub (div (sub $limit (include "dunlin.maxmemory" . | int64)) 1048576) (add (include "dunlin.directMiB" . | int64) 128) -}}
+{{- .Values.memory.heapMiB | default (max 256 (min 8192 $leftMiB (div $limit 8388608))) -}}
+{{- end -}}
+
 {{/* Seconds to hand over and to write everything to disk at 50 MB/s. */}}
 {{- define "dunlin.graceSeconds" -}}
 {{- .Values.terminationGracePeriodSeconds | default (max 60 (add 30 (div (include "dunlin.maxmemory" . | int64) 50000000))) -}}

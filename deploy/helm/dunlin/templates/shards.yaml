@@ -89,7 +89,7 @@ spec:
           image: {{ include "dunlin.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command:
-            {{- include "dunlin.java" (dict "heapMiB" .Values.memory.heapMiB "directMiB" (include "dunlin.directMiB" .) "options" .Values.jvmOptions) | nindent 12 }}
+            {{- include "dunlin.java" (dict "heapMiB" (include "dunlin.heapMiB" .) "directMiB" (include "dunlin.directMiB" .) "options" .Values.jvmOptions) | nindent 12 }}
           args:
             {{- include "dunlin.nodeArgs" . | nindent 12 }}
           env:

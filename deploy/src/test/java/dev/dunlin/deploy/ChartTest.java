@@ -442,6 +442,12 @@ class ChartTest {
     }
 
     @Test
+    void givenALargeMemoryLimit_whenRendered_thenTheHeapGrowsWithIt() {
+        assertThat(Chart.helm(DEFAULT).set("resources.limits.memory", "16Gi").call())
+                .contains("-Xmx2048m");
+    }
+
+    @Test
     void givenJvmOptions_whenRendered_thenTheyStandBesideTheHeap() throws JsonProcessingException {
         assertThat(node(Chart.rendered(DEFAULT).shards().getFirst()).getCommand())
                 .containsExactly(

@@ -34,7 +34,7 @@ class ConfigurationPageTest {
             | | default | |
             |---|---|---|
             | `--nodes N` | 1 | run N nodes in one process, on ports that follow each other, with a directory for each |
-            | `DUNLIN_HEAP` | `256m` | Java heap, for connections and bookkeeping; data is not in it |
+            | `DUNLIN_HEAP` | a quarter of the memory, from `256m` to `8g` | limit of the Java heap, for scripts and the state of clients; data is not in it |
             | `DUNLIN_DIRECT` | `4g` | most memory for buffers of clients, replicas and files |
             | `DUNLIN_WARM_UP_MS` | `1500` or `1800` | how long the code is exercised at a start: 1.5 s before a node that stands alone serves, 1.8 s while any other loads and joins |
 
