@@ -10,6 +10,7 @@ import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.ProcessDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.heap.HeapTrim;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.process.Daemon;
 import dev.dunlin.node.process.OomScore;
@@ -73,6 +74,8 @@ final class NodeProcess {
             for (Settings own : ofNodes) {
                 nodes.add(start(own));
             }
+            Node first = nodes.getFirst();
+            first.offer(() -> trimHeap(first, new HeapTrim()));
             // Not earlier: a second start, which finds the port taken, must leave the file alone.
             pidFile =
                     PidFile.write(
@@ -109,6 +112,12 @@ final class NodeProcess {
             oomScore.roleChanged(primary);
         }
         node.after(NodeLoop.TICK_MS, () -> follow(node, member, primary));
+    }
+
+    /// On the node's loop. A node inside a test does not do this, because it does not own the process.
+    private static void trimHeap(Node node, HeapTrim trim) {
+        trim.tick(node.clockMs(), node.heap());
+        node.after(1000, () -> trimHeap(node, trim));
     }
 
     /// On the loop of the node that got CONFIG SET.

@@ -56,7 +56,7 @@ final class Declarations {
                 throw new RuleException("Duplicate user '" + name + "'");
             }
             heapBytes += name.length() + rights.heapBytes();
-            Users.requireRoom(heapBytes);
+            users.requireRoom(heapBytes);
         } catch (RuleException e) {
             throw new IOException(place + ": " + e.withoutSecrets(), e);
         }

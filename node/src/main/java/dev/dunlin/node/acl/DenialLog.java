@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.acl;
 
+import dev.dunlin.node.heap.HeapAccount;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.List;
@@ -16,6 +17,9 @@ public final class DenialLog {
     private static final int SAME_ENTRIES_MAX = 10;
 
     private static final int ENTRIES_MAX = 10_000;
+
+    /// About what an entry takes of the Java heap besides its texts.
+    private static final int ENTRY_BYTES = 220;
 
     /// Longer names are cut.
     public static final int NAME_BYTES_MAX = 512;
@@ -40,6 +44,19 @@ public final class DenialLog {
 
     private final Map<Denial.Reason, Long> counts = new EnumMap<>(Denial.Reason.class);
     private long nextId;
+    private final HeapAccount heap;
+
+    /// @param heap a new account; the oldest entries are dropped when it is too large
+    public DenialLog(HeapAccount heap) {
+        this.heap = heap;
+    }
+
+    private static long heapBytes(Entry entry) {
+        return (long) ENTRY_BYTES
+                + entry.client.length()
+                + entry.event.object.length()
+                + entry.event.user.length();
+    }
 
     public void add(Event event, String client, long nowMs, long unixMs, long entriesMax) {
         counts.merge(event.reason, 1L, Long::sum);
@@ -54,6 +71,7 @@ public final class DenialLog {
             entries.addFirst(new Entry(nextId++, event, 1, client, unixMs, unixMs, nowMs));
         } else {
             entries.remove(same);
+            heap.release(heapBytes(same));
             entries.addFirst(
                     new Entry(
                             same.id,
@@ -64,8 +82,9 @@ public final class DenialLog {
                             unixMs,
                             nowMs));
         }
-        while (entries.size() > Math.min(entriesMax, ENTRIES_MAX)) {
-            entries.removeLast();
+        heap.charge(heapBytes(entries.getFirst()));
+        while (entries.size() > Math.min(entriesMax, ENTRIES_MAX) || heap.shouldShrink()) {
+            heap.release(heapBytes(entries.removeLast()));
         }
     }
 
@@ -76,6 +95,7 @@ public final class DenialLog {
     /// Forgets the entries, but not the counts.
     public void clear() {
         entries.clear();
+        heap.release(heap.bytes());
     }
 
     public long count(Denial.Reason reason) {

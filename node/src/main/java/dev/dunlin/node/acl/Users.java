@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.acl;
 
+import dev.dunlin.node.heap.HeapAccount;
+import dev.dunlin.node.heap.HeapBudget;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -16,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: owned by the node's loop.
 public final class Users {
-    private static final long HEAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
     /// For the rules of one command or line.
     public static final int RULE_BYTES_MAX = 1 << 20;
@@ -26,15 +27,16 @@ public final class Users {
     private Consumer<Set<User>> onChange = _ -> {};
     private final Map<String, User> byName = new TreeMap<>();
     private final User defaultUser = new User(User.DEFAULT);
-    private long heapBytes;
+    private final HeapAccount heap;
 
     /// @param allChannels whether a selector begins with all channels (`acl-pubsub-default`)
-    public Users(Catalog catalog, BooleanSupplier allChannels) {
+    public Users(Catalog catalog, BooleanSupplier allChannels, HeapAccount heap) {
+        this.heap = heap;
         this.catalog = catalog;
         this.allChannels = allChannels;
 
         byName.put(User.DEFAULT, defaultUser);
-        heapBytes = heapBytes(defaultUser);
+        heap.charge(heapBytes(defaultUser));
         put(User.DEFAULT, everything());
     }
 
@@ -75,7 +77,7 @@ public final class Users {
                         ? declare(name, rules)
                         : old.rights().with(rules, catalog, allChannels.getAsBoolean());
         requireRoom(
-                heapBytes
+                heap.bytes()
                         - (old == null ? 0 : heapBytes(old))
                         + name.length()
                         + rights.heapBytes());
@@ -95,10 +97,11 @@ public final class Users {
         return Rights.everything(catalog);
     }
 
-    static void requireRoom(long bytes) throws RuleException {
-        if (bytes > HEAP_BYTES_MAX) {
-            throw new RuleException(
-                    "The users would take more than an eighth of the Java heap; raise DUNLIN_HEAP");
+    /// Refuses to let all users grow to so many bytes. They may take half of the node's account, because ACL LOAD and ACL LIST copy them.
+    void requireRoom(long bytes) throws RuleException {
+        long moreBytes = bytes - heap.bytes();
+        if (moreBytes > 0 && (!heap.hasRoom(moreBytes) || bytes > HeapBudget.keptBytesMax() / 2)) {
+            throw new RuleException("The Java heap has no room for more users; raise DUNLIN_HEAP");
         }
     }
 
@@ -127,7 +130,7 @@ public final class Users {
         for (String name : names) {
             User user = byName.remove(name);
             if (user != null) {
-                heapBytes -= heapBytes(user);
+                heap.release(heapBytes(user));
                 // It may be in the middle of a transaction.
                 user.rights(new Rights(false));
                 deleted.add(user);
@@ -138,10 +141,10 @@ public final class Users {
 
     private User put(String name, Rights rights) {
         User old = byName.get(name);
-        heapBytes -= old == null ? 0 : heapBytes(old);
+        heap.release(old == null ? 0 : heapBytes(old));
         User user = byName.computeIfAbsent(name, User::new);
         user.rights(rights);
-        heapBytes += heapBytes(user);
+        heap.charge(heapBytes(user));
         return user;
     }
 

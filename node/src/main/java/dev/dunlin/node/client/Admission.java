@@ -113,6 +113,7 @@ final class Admission {
     private boolean isFull(Channel channel) {
         // The limit is read each time, because CONFIG SET can change it.
         return registry.size() >= settings.get(Directives.MAX_CLIENTS)
+                || !registry.hasRoom()
                 || (channel instanceof UnixChannel unix && !handles.allows(unix.fd().intValue()));
     }
 

@@ -94,7 +94,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         this.activeAtMs = nowMs;
         this.replies = new OutgoingReplies(channel);
         this.client =
-                new Client(registry.nextId(), this, nowMs, !processor.requiresAuthentication());
+                new Client(
+                        registry.nextId(),
+                        this,
+                        nowMs,
+                        !processor.requiresAuthentication(),
+                        registry.openAccount());
     }
 
     Client client() {

@@ -8,6 +8,8 @@ import dev.dunlin.node.command.KeyspaceStats;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.eviction.ClientLimit;
+import dev.dunlin.node.heap.HeapAccount;
+import dev.dunlin.node.heap.HeapWatch;
 import dev.dunlin.node.offheap.MappedBuffer;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +38,9 @@ import org.slf4j.LoggerFactory;
 /// Measuring all clients in every turn would cost too much. Instead, the bytes by which they may have grown are added up. They
 /// are measured only when the last result plus that growth could be above a limit, and at each tick if `maxmemory` is set.
 ///
+/// What clients keep in the Java heap is charged to their accounts and counts too. As a backstop for what is not charged, the largest clients
+/// are disconnected when the heap is nearly full.
+///
 /// Replicas and the link to the primary do not count. Clients that have sent CLIENT NO-EVICT count, but are disconnected only
 /// when they read nothing while others wait for memory.
 ///
@@ -47,6 +53,19 @@ public final class ClientMemory {
 
     /// A longer buffer gets its pages as the request arrives. Clearing all of them at once would hold up the loop.
     private static final int POOLED_BYTES_MAX = 16 << 20;
+
+    /// The heap is checked after so many bytes of traffic. A waiting reply of a few bytes takes some hundred of the heap.
+    private static final int UNWATCHED_BYTES = 64 * 1024;
+
+    /// Closing a client that takes less would not help a full heap.
+    private static final int SMALL_CLIENT_BYTES = 1024;
+
+    private final HeapAccount heap;
+    private final HeapWatch heapWatch = new HeapWatch();
+    private long unwatchedBytes;
+
+    /// What the node's account had when growth was last noted.
+    private long knownHeapBytes;
 
     private final ReplyWriter.NoRoom noRoom = new ReplyWriter.NoRoom();
     private final ClientRegistry registry;
@@ -64,12 +83,15 @@ public final class ClientMemory {
 
     /// @param bytesMax the node's share for the buffers of all clients
     /// @param nowMs the loop's clock
+    /// @param heap the node's account
     public ClientMemory(
             ClientRegistry registry,
             Settings settings,
             long bytesMax,
             KeyspaceStats stats,
-            LongSupplier nowMs) {
+            LongSupplier nowMs,
+            HeapAccount heap) {
+        this.heap = heap;
         this.registry = registry;
         this.settings = settings;
         this.bytesMax = bytesMax;
@@ -119,12 +141,14 @@ public final class ClientMemory {
                     .max(Comparator.comparingLong(Client::memoryBytes))
                     .ifPresent(client -> evict(client, "reads nothing"));
         }
+        unwatchedBytes = UNWATCHED_BYTES;
         enforce();
     }
 
     /// Notes that `bytes` more have been received from a client, or wait to be sent to one.
     void grew(long bytes) {
         grownBytes += bytes;
+        unwatchedBytes += bytes;
     }
 
     /// {@return how many bytes all clients take now, without replicas and the link to the primary}
@@ -142,6 +166,12 @@ public final class ClientMemory {
 
     /// Disconnects the largest clients until the others are within the limit. Called at the end of each turn.
     public void enforce() {
+        grownBytes += Math.max(0, heap.bytes() - knownHeapBytes);
+        knownHeapBytes = heap.bytes();
+        if (unwatchedBytes >= UNWATCHED_BYTES) {
+            unwatchedBytes = 0;
+            protectHeap();
+        }
         if (measuredBytes + grownBytes <= limitBytes || measure() <= limitBytes) {
             return;
         }
@@ -160,6 +190,34 @@ public final class ClientMemory {
                     measuredBytes,
                     limitBytes);
         }
+    }
+
+    /// NO-EVICT is no protection here, because a full heap would end all connections.
+    private void protectHeap() {
+        if (heap.isOverdrawn()) {
+            measure();
+            for (Client client : largestFirst(client -> client.heap().bytes())) {
+                if (heap.freeBytes() < 0) {
+                    evict(client, "Java heap is full");
+                }
+            }
+        }
+        if (heapWatch.isOverfull()) {
+            // Nobody knows what closing a client frees, so half of what clients take must go.
+            long keptBytes = measure() / 2;
+            for (Client client : largestFirst(Client::memoryBytes)) {
+                if (measuredBytes > keptBytes) {
+                    evict(client, "Java heap is full");
+                }
+            }
+        }
+    }
+
+    private List<Client> largestFirst(ToLongFunction<Client> bytes) {
+        return registry.all().stream()
+                .filter(client -> counts(client) && bytes.applyAsLong(client) > SMALL_CLIENT_BYTES)
+                .sorted(Comparator.comparingLong(bytes).reversed())
+                .toList();
     }
 
     /// Moves what a client has sent into a buffer that can take more. Other clients may have to make room for it.

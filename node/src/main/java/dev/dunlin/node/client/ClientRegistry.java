@@ -4,6 +4,8 @@ package dev.dunlin.node.client;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.Flag;
+import dev.dunlin.node.heap.HeapAccount;
+import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.resp.RespError;
 import java.util.Collection;
 import java.util.Collections;
@@ -19,14 +21,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: owned by the node's loop.
 public final class ClientRegistry {
+    /// About what an idle connection takes of the Java heap.
+    private static final int CONNECTION_BYTES = 3 * 1024;
+
     private final Map<Long, Client> clients = new LinkedHashMap<>();
     private final Consumer<Client> gone;
+
+    /// For the connections themselves, whatever their clients do.
+    private final HeapAccount connections;
+
     private BiConsumer<Client, List<String>> onCertified = (client, names) -> {};
     private long lastId;
     private boolean closed;
 
     /// @param gone called for each client that has disconnected
-    public ClientRegistry(Consumer<Client> gone) {
+    public ClientRegistry(Consumer<Client> gone, HeapAccount node) {
+        this.connections = node.open();
         this.gone = gone;
     }
 
@@ -48,6 +58,17 @@ public final class ClientRegistry {
 
     void add(Client client) {
         clients.put(client.id(), client);
+        connections.charge(CONNECTION_BYTES);
+    }
+
+    /// {@return the account of a client that is about to connect}
+    HeapAccount openAccount() {
+        return connections.open();
+    }
+
+    /// {@return whether the Java heap has room for another connection} What other clients keep does not count, so that they cannot lock out an operator.
+    boolean hasRoom() {
+        return connections.bytes() + CONNECTION_BYTES <= HeapBudget.keptBytesMax();
     }
 
     /// Closes all connections at once, and accepts no more.
@@ -63,6 +84,7 @@ public final class ClientRegistry {
 
     void remove(Client client) {
         if (clients.remove(client.id()) != null) {
+            connections.release(CONNECTION_BYTES);
             gone.accept(client);
         }
     }

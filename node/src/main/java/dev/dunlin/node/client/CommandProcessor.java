@@ -526,6 +526,8 @@ public final class CommandProcessor {
     void countReceived(int bytes) {
         stats.reads++;
         stats.bytesReceived += bytes;
+        // They may stay, as queued commands do.
+        clientMemory.grew(bytes);
     }
 
     /// A reply has to wait until the node is sure that it still is the primary.

@@ -18,6 +18,7 @@ import dev.dunlin.clusterbus.model.WriteLeaseView;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.clusterbus.transport.BusTransport;
 import dev.dunlin.clusterbus.wire.PublishBody;
+import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.resp.RespError;
 import java.io.IOException;
 import java.util.HashMap;
@@ -81,7 +82,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     private final LongSupplier millisSinceLastTurn;
     private final ClusterBus bus;
     private final MessagesWaiting messages =
-            new MessagesWaiting(Runtime.getRuntime().maxMemory() / 8);
+            new MessagesWaiting(HeapBudget.queueBytesMax());
     private volatile HostStatus status;
 
     // Owned by the node's loop.

@@ -23,7 +23,7 @@ public final class AccessControl {
     private final CommandContext ctx;
     private final Users users;
     private final UserSources sources;
-    private final DenialLog log = new DenialLog();
+    private final DenialLog log;
     private final CheckedCall call;
 
     AccessControl(CommandContext ctx) {
@@ -34,7 +34,9 @@ public final class AccessControl {
                         ctx.services().commands().catalog(),
                         () ->
                                 settings.get(AccessDirectives.ACL_PUBSUB_DEFAULT)
-                                        .equals("allchannels"));
+                                        .equals("allchannels"),
+                        ctx.services().heap().open());
+        log = new DenialLog(ctx.services().heap().open());
         sources = new UserSources(users, settings);
         call = new CheckedCall(ctx.keyspace().databases());
     }

@@ -4,6 +4,7 @@ package dev.dunlin.node.command;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.Memory;
@@ -20,6 +21,8 @@ import dev.dunlin.node.value.Texts;
 public final class Args implements Requests.Binder, Texts {
     /// A text is decoded, and often put into lower case or quoted in an error.
     private static final int TEXT_COPIES = 8;
+
+    private static final int UNCHECKED_ARGUMENTS = 4096;
 
     private final HashIndex index;
     private final boolean slotted;
@@ -87,6 +90,11 @@ public final class Args implements Requests.Binder, Texts {
     /// {@return about how many bytes the request has} A guess: arguments usually follow each other in memory, but not always.
     long span() {
         return Math.max(0, address(count - 1) + bytes(count - 1) - address(0));
+    }
+
+    /// {@return whether the request has so many arguments or bytes that copies of them must be counted}
+    boolean isLong() {
+        return count > UNCHECKED_ARGUMENTS || span() >= HeapBudget.UNCHECKED_BYTES;
     }
 
     /// {@return the hash of a key}

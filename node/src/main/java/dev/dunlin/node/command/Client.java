@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.acl.User;
+import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.pubsub.Subscriber;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.tracking.Tracker;
@@ -16,6 +17,7 @@ public final class Client {
     private final long id;
     private final ClientLink link;
     private final long createdAtMs;
+    private final HeapAccount heap;
 
     private long lastCommandAtMs;
     private int database;
@@ -51,7 +53,14 @@ public final class Client {
     /// Log offset after this client's last command, which WAIT waits for.
     private long logOffset;
 
+    /// A client that is a part of the node, such as its primary or a script, and so has no share in the node's account.
     public Client(long id, ClientLink link, long nowMs, boolean authenticated) {
+        this(id, link, nowMs, authenticated, HeapAccount.ofNode());
+    }
+
+    /// @param heap a new account
+    public Client(long id, ClientLink link, long nowMs, boolean authenticated, HeapAccount heap) {
+        this.heap = heap;
         this.id = id;
         this.link = link;
         this.createdAtMs = nowMs;
@@ -66,6 +75,11 @@ public final class Client {
 
     public ClientLink link() {
         return link;
+    }
+
+    /// {@return the account for all that the Java heap holds for this client between commands}
+    public HeapAccount heap() {
+        return heap;
     }
 
     public long createdAtMs() {
@@ -129,6 +143,7 @@ public final class Client {
     }
 
     public void name(String newName) {
+        heap.charge(newName.length() - name.length());
         name = newName;
     }
 
@@ -137,6 +152,7 @@ public final class Client {
     }
 
     public void libraryName(String newName) {
+        heap.charge(newName.length() - libraryName.length());
         libraryName = newName;
     }
 
@@ -145,6 +161,7 @@ public final class Client {
     }
 
     public void libraryVersion(String newVersion) {
+        heap.charge(newVersion.length() - libraryVersion.length());
         libraryVersion = newVersion;
     }
 
@@ -316,12 +333,14 @@ public final class Client {
         blocked = null;
     }
 
-    /// {@return how many bytes the client's buffers and queued commands take}
+    /// {@return how many bytes the client's buffers, queued commands and other state take}
     public long memoryBytes() {
         return link.queryBufferBytes()
                 + link.queryBufferFreeBytes()
                 + link.outputBufferBytes()
-                + transaction.queuedBytes();
+                + transaction.memoryBytes()
+                + heap.bytes()
+                + (subscriber == null ? 0 : subscriber.waitingBytes());
     }
 
     public Transaction transaction() {
@@ -332,10 +351,15 @@ public final class Client {
     public Subscriber subscriber() {
         Subscriber known = subscriber;
         if (known == null) {
-            known = new Subscriber(link);
+            known = new Subscriber(link, heap, this::resp3);
             subscriber = known;
         }
         return known;
+    }
+
+    /// {@return whether [#subscriber] was ever called}
+    boolean hasSubscriber() {
+        return subscriber != null;
     }
 
     /// {@return whether the client has subscribed to anything}
@@ -391,6 +415,9 @@ public final class Client {
     /// Called when the client has disconnected.
     public void gone() {
         gone = true;
+        name("");
+        libraryName("");
+        libraryVersion("");
         closeUnfinished();
     }
 
@@ -409,7 +436,7 @@ public final class Client {
         resp3 = false;
         authenticated = authenticatedNow;
         login = null;
-        name = "";
+        name("");
         repliesOff = false;
         skipsNextReply = false;
         noEvict = false;

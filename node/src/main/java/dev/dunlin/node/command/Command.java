@@ -379,8 +379,8 @@ public final class Command {
     public boolean runsScripts(Client client) {
         return runsScripts
                 || (isExec
-                        && client.transaction().queue().stream()
-                                .anyMatch(queued -> queued.command().runsScripts));
+                        && client.transaction().commands().stream()
+                                .anyMatch(queued -> queued.runsScripts));
     }
 
     /// Works out from the arguments what a call does with its key.

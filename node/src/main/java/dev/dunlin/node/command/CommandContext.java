@@ -2,8 +2,10 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.keyspace.Keyspace;
@@ -40,20 +42,25 @@ public final class CommandContext {
 
     private static final byte[] NO_BYTES = {};
 
+    private static final int SHORT_NAME_BYTES = 1024;
+    private static final RespError LOG_TOO_LONG =
+            RespError.of(
+                    "ERR the names in this command are too long to be replicated for so many elements; use a smaller count");
+
     private final Keyspace keyspace;
     private final NodeServices services;
     private final AccessControl access;
     private final KeyspaceStats stats;
     private final Watches watches = new Watches();
     private final KeyWaiters blockedKeys;
-    private final Monitors monitors = new Monitors();
+    private final Monitors monitors;
     private final KeyEvents events;
     private final Tracking tracking;
     private final Effects effects = new Effects();
     private final RandomGenerator random = new SplittableRandom();
     private final Values values;
     private final Args spareArgs;
-    private final ReplicaKeys replicaKeys = new ReplicaKeys(this, System::nanoTime);
+    private final ReplicaKeys replicaKeys;
 
     /// [Settings#changes] when the limits of `values` were last set.
     private int settingsSeen = -1;
@@ -102,6 +109,8 @@ public final class CommandContext {
         this.values = new Values(keyspace);
         this.spareArgs = new Args(keyspace.index(), services.clusterEnabled());
         this.tracking = services.tracking();
+        this.monitors = new Monitors(services.pubSub());
+        this.replicaKeys = new ReplicaKeys(this, System::nanoTime, services.heap().open());
         this.events = new KeyEvents(services.pubSub(), services.settings());
         this.blockedKeys = new KeyWaiters(new Args(keyspace.index(), services.clusterEnabled()));
     }
@@ -239,7 +248,15 @@ public final class CommandContext {
     void track(Command command, Args args) {
         Tracker tracker = client.tracker();
         if (tracker != null && command.has(Flag.READONLY) && tracker.remembers()) {
-            command.forEachKey(args, key -> tracking.read(tracker, args.copy(key)));
+            command.forEachKey(
+                    args,
+                    key -> {
+                        if (HeapBudget.hasRoom(args.bytes(key))) {
+                            tracking.read(tracker, args.copy(key));
+                        } else {
+                            tracking.invalidateAll(tracker);
+                        }
+                    });
         }
     }
 
@@ -342,6 +359,19 @@ public final class CommandContext {
 
     public Effects effects() {
         return effects;
+    }
+
+    /// Refuses a command whose effects would repeat long names so often that the log does not fit into memory. Called before anything is changed.
+    ///
+    /// @param commands how many commands it may log
+    /// @param nameBytes the names that each of them repeats
+    public void requireRoomToLog(long commands, long nameBytes) {
+        if (nameBytes > SHORT_NAME_BYTES && effects.listening() && !client.fromPrimary()) {
+            CommandException.check(
+                    (double) commands * nameBytes <= BufferShares.ofProcess().requestBytes(),
+                    LOG_TOO_LONG);
+            HeapRoom.require(3 * nameBytes);
+        }
     }
 
     public Watches watches() {
@@ -805,7 +835,7 @@ public final class CommandContext {
         monitors.remove(gone);
         gone.transaction().close();
         stopTracking(gone);
-        if (gone.isSubscribed()) {
+        if (gone.hasSubscriber()) {
             services.pubSub().remove(gone.subscriber());
         }
     }

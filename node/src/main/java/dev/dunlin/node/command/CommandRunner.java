@@ -4,6 +4,7 @@ package dev.dunlin.node.command;
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.heap.HeapWatch;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.RegionFull;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -25,6 +26,13 @@ public final class CommandRunner {
     /// How many bytes of an unknown command the error reply quotes, as in Redis.
     private static final int QUOTED_BYTES_MAX = 128;
 
+    /// A transaction or script checks the heap after so many commands.
+    private static final int COMMANDS_UNCHECKED = 1024;
+
+    private static final RespError TOO_MANY_MESSAGES =
+            RespError.of(
+                    "ERR the messages of this transaction or script exceed the memory for buffers; publish fewer at once, or raise DUNLIN_DIRECT");
+
     private static final Set<String> END_A_WAIT = Set.of("MOVED", "CLUSTERDOWN", "NOPERM");
 
     private final CommandTable table;
@@ -45,7 +53,18 @@ public final class CommandRunner {
     private int running;
 
     /// Commands of the running transaction or script that replicas get after it; see [Effects#message].
-    private final List<QueuedCommand> messages = new ArrayList<>();
+    private final CommandQueue messages = new CommandQueue();
+
+    /// For commands that are logged from a [CommandQueue].
+    private final Args loggedArgs;
+
+    private final HeapWatch heap = new HeapWatch();
+
+    /// How many commands the running transaction or script has called.
+    private int commandsInside;
+
+    /// Whether the heap has filled up during the running transaction or script, so that its remaining commands fail.
+    private boolean heapOverfull;
 
     /// Arguments of a script's commands that are needed until the unit has been logged.
     private final List<ByteBuf> keptArguments = new ArrayList<>();
@@ -73,6 +92,7 @@ public final class CommandRunner {
         HashIndex index = ctx.keyspace().index();
         boolean slotted = ctx.database().slots() > 1;
         this.queuedArgs = new Args(index, slotted);
+        this.loggedArgs = new Args(index, slotted);
         this.unit = new LogUnit(log, new Args(index, slotted));
         this.timing =
                 new CommandTiming(
@@ -305,8 +325,8 @@ public final class CommandRunner {
         long startNs = timing.starting(command, alone, ctx.nowMs());
         ctx.starting(command);
         try {
-            if (command.has(Flag.WRITE) && !client.fromPrimary()) {
-                HeapRoom.requireForWrite(command, args, listening);
+            if (args.isLong() || heapOverfull || ctx.replicaKeys().isFull()) {
+                requireRoom(client, command, args, listening);
             }
             command.handler().run(ctx, args, reply);
             failure = null;
@@ -316,6 +336,10 @@ public final class CommandRunner {
                     && ctx.dirty() != dirtyBefore) {
                 throw Invariant.broken("a write has stopped halfway", e);
             }
+            if (command.name().equals("watch") && !client.transaction().isOpen()) {
+                // A pipelined EXEC must not run as if the keys were watched.
+                client.transaction().markWatchedKeyChanged();
+            }
             failure = e.error();
             command.countFailed();
             if (!e.isCounted()) {
@@ -323,15 +347,19 @@ public final class CommandRunner {
             }
             // An error is short, and nothing here could make it wait for room.
             reply.mayWait(false);
+            reply.mayStop(false);
             reply.rewind(mark);
             reply.error(e.error());
         } catch (ReplyWriter.NoRoom e) {
             // The deletion of expired keys that the command has found is still logged below.
             reply.rewind(mark);
             waitsForRoom = true;
+        } catch (ReplyWriter.Dropped e) {
+            // A read has stopped early. The caller of the whole transaction reports the lost reply.
+            failure = RespError.REPLY_DROPPED;
         } catch (RuntimeException | OutOfMemoryError e) {
             // Keys that have expired on the way are among the effects.
-            boolean changed = ctx.dirty() != dirtyBefore || effects.count() > 0;
+            boolean changed = ctx.dirty() != dirtyBefore || !effects.isEmpty();
             effects.clear();
             if (changed || e instanceof RegionFull) {
                 throw Invariant.broken("data has changed and the log was not told", e);
@@ -354,6 +382,23 @@ public final class CommandRunner {
             log.appendMessage(args);
         }
         effects.clear();
+    }
+
+    /// Refuses a command before it changes anything, unless the primary has sent it.
+    private void requireRoom(Client client, Command command, Args args, boolean logged) {
+        if (!client.fromPrimary()) {
+            boolean remembersKeys = command.has(Flag.WRITE) && ctx.services().isWritableReplica();
+            CommandException.check(
+                    !heapOverfull && !(remembersKeys && ctx.replicaKeys().isFull()), HeapRoom.FULL);
+            HeapRoom.requireForArguments(command, args, logged, remembersKeys);
+        }
+    }
+
+    /// Refuses a message for replicas when too many wait for the end of the running transaction or script.
+    public void requireRoomForMessage() {
+        CommandException.check(
+                messages.memoryBytes() < replyBytesMax || ctx.client().fromPrimary(),
+                TOO_MANY_MESSAGES);
     }
 
     private void refuse(
@@ -384,19 +429,19 @@ public final class CommandRunner {
     /// Runs the commands that a client has queued, replies with all results, and logs all effects as one unit.
     void runQueued(Client client, ReplyWriter reply) {
         Transaction transaction = client.transaction();
+        transaction.running(true);
         try {
             runTogether(() -> {
                 if (!client.wantsNoReply()) {
                     reply.array(transaction.size());
                 }
-                for (QueuedCommand queued : transaction.queue()) {
-                    queued.bindTo(queuedArgs);
+                for (var cursor = transaction.cursor(); cursor.next(queuedArgs); ) {
+                    Command queued = transaction.commandAt(cursor);
                     long mark = reply.mark();
                     boolean silent = client.wantsNoReply();
-                    RespError refusal =
-                            ctx.access().refusalInExec(client, queued.command(), queuedArgs);
+                    RespError refusal = ctx.access().refusalInExec(client, queued, queuedArgs);
                     if (refusal == null) {
-                        callInside(client, queued.command(), queuedArgs, reply);
+                        callInside(client, queued, queuedArgs, reply);
                     } else {
                         reply.error(refusal);
                         ctx.services().stats().countError(refusal);
@@ -409,6 +454,7 @@ public final class CommandRunner {
                 }
             });
         } finally {
+            transaction.running(false);
             transaction.close();
         }
     }
@@ -423,12 +469,12 @@ public final class CommandRunner {
             inTransaction = inOther;
             if (!inOther) {
                 unit.end();
-                messages.forEach(message -> {
-                    message.bindTo(queuedArgs);
-                    log.appendMessage(queuedArgs);
-                    message.release();
-                });
+                for (var cursor = messages.cursor(); cursor.next(loggedArgs); ) {
+                    log.appendMessage(loggedArgs);
+                }
                 messages.clear();
+                commandsInside = 0;
+                heapOverfull = false;
                 releaseArguments();
             }
         }
@@ -436,9 +482,17 @@ public final class CommandRunner {
 
     /// Runs one command of [#runTogether]. Its arguments must stay in memory as long as [#needsArguments] says so.
     public void callInside(Client client, Command command, Args args, ReplyWriter reply) {
-        invoke(client, command, args, reply, false);
+        if (++commandsInside % COMMANDS_UNCHECKED == 0 && !heapOverfull) {
+            heapOverfull = heap.isOverfull();
+        }
+        reply.mayStop(command.has(Flag.READONLY) && !command.runsScripts(client));
+        try {
+            invoke(client, command, args, reply, false);
+        } finally {
+            reply.mayStop(false);
+        }
         if (ranMessage) {
-            messages.add(QueuedCommand.copyOf(command, args));
+            messages.add(0, args);
         }
     }
 
@@ -477,11 +531,15 @@ public final class CommandRunner {
         Client scripts = ctx.client();
         long scriptsNowMs = ctx.nowMs();
         long scriptsReplies = wantedReplies;
+        boolean overfull = heapOverfull;
+        // SCRIPT KILL and SHUTDOWN must still work.
+        heapOverfull = false;
         try {
             return run(client, null, args, nowMs, reply);
         } finally {
             ctx.enter(scripts, scriptsNowMs);
             wantedReplies = scriptsReplies;
+            heapOverfull = overfull;
         }
     }
 
@@ -489,13 +547,8 @@ public final class CommandRunner {
         Effects effects = ctx.effects();
         boolean itself = changed && !effects.isReplaced();
         int database = client.database();
-        for (int i = 0; i < effects.count(); i++) {
-            int in = effects.database(i, database);
-            if (effects.separate() && !inTransaction) {
-                log.append(in, effects.command(i));
-            } else {
-                unit.add(in, effects.command(i));
-            }
+        if (!effects.isEmpty()) {
+            effects.writeTo(unit, log, effects.separate() && !inTransaction, database, loggedArgs);
         }
         if (itself) {
             unit.add(database, effects.formOf(args));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.heap.HeapBudget;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +15,22 @@ import org.jspecify.annotations.Nullable;
 public final class Effects {
     private static final int OF_CLIENT = -1;
 
+    /// The header of an array, and a reference to it.
+    private static final int WORD_BYTES = 32;
+
     /// A command for the log.
     ///
     /// @param database the database in which it runs, or `OF_CLIENT` for that of the client whose command has this effect
     private record Effect(int database, byte[][] command) {}
 
     private final List<Effect> effects = new ArrayList<>();
+
+    /// What `effects` takes of the Java heap.
+    private long heapBytes;
+
+    /// Effects that come before those in `effects`, with their databases as tags. One command may have millions, as SPOP does.
+    private final CommandQueue earlier = new CommandQueue();
+
     private @Nullable Args form;
     private boolean replaced;
     private boolean separate;
@@ -39,7 +50,7 @@ public final class Effects {
     public void instead(byte[]... command) {
         replaced = true;
         if (listening) {
-            effects.add(new Effect(OF_CLIENT, command));
+            add(OF_CLIENT, command);
         }
     }
 
@@ -62,7 +73,19 @@ public final class Effects {
     /// @param database the database in which it runs; for COPY and MOVE it may differ from the client's
     public void before(int database, byte[]... command) {
         if (listening) {
-            effects.add(new Effect(database, command));
+            add(database, command);
+        }
+    }
+
+    private void add(int database, byte[][] command) {
+        if (heapBytes > HeapBudget.UNCHECKED_BYTES) {
+            effects.forEach(effect -> earlier.add(effect.database, effect.command));
+            effects.clear();
+            heapBytes = 0;
+        }
+        effects.add(new Effect(database, command));
+        for (byte[] word : command) {
+            heapBytes += WORD_BYTES + word.length;
         }
     }
 
@@ -90,26 +113,45 @@ public final class Effects {
         return replaced;
     }
 
-    /// {@return how many commands are to be logged in addition to the one that ran, or in its place}
-    int count() {
-        return effects.size();
+    /// {@return whether nothing is to be logged in addition to the command that ran, or in its place}
+    boolean isEmpty() {
+        return effects.isEmpty();
     }
 
-    byte[][] command(int number) {
-        return effects.get(number).command;
-    }
-
-    /// {@return the database that a command runs in}
+    /// Writes the effects in their order.
     ///
+    /// @param unit gets them, unless they are `alone`
+    /// @param alone whether each goes to `log` on its own
     /// @param clientsDatabase the database of the client whose command has these effects
-    int database(int number, int clientsDatabase) {
-        int database = effects.get(number).database;
-        return database == OF_CLIENT ? clientsDatabase : database;
+    /// @param spare may be bound to other commands
+    void writeTo(LogUnit unit, WriteLog log, boolean alone, int clientsDatabase, Args spare) {
+        if (earlier.size() > 0) {
+            // At least one more follows, so the unit does not hold on to this memory.
+            for (var cursor = earlier.cursor(); cursor.next(spare); ) {
+                int database = cursor.tag() == OF_CLIENT ? clientsDatabase : cursor.tag();
+                if (alone) {
+                    log.append(database, spare);
+                } else {
+                    unit.add(database, spare);
+                }
+            }
+        }
+        for (int i = 0; i < effects.size(); i++) {
+            Effect effect = effects.get(i);
+            int database = effect.database == OF_CLIENT ? clientsDatabase : effect.database;
+            if (alone) {
+                log.append(database, effect.command);
+            } else {
+                unit.add(database, effect.command);
+            }
+        }
     }
 
     void clear() {
         if (!effects.isEmpty()) {
             effects.clear();
+            earlier.clear();
+            heapBytes = 0;
         }
         form = null;
         replaced = false;

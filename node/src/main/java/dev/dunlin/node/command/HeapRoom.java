@@ -14,15 +14,32 @@ import java.util.stream.IntStream;
 ///
 /// Thread: the node's loop.
 public final class HeapRoom {
-    static final RespError FULL =
+    public static final RespError FULL =
             RespError.of(
                     "ERR the command needs more of the Java heap than is free; raise DUNLIN_HEAP");
+
+    static final RespError KEPT_FULL =
+            RespError.of(
+                    "ERR the Java heap has no room for more state of this client; use fewer keys, or raise DUNLIN_HEAP");
 
     /// What it takes to sort or log an element: an object that refers to it, and places in lists.
     private static final int ELEMENT_BYTES = 40;
 
     /// Watches, blocked clients, tracking and the log may each copy a key.
     private static final int KEY_COPIES = 4;
+
+    /// What a handler may make of each argument: a copy, a text, objects around them, and places in collections.
+    private static final int ARGUMENT_BYTES = 160;
+
+    private static final int ARGUMENT_COPIES = 3;
+
+    /// Commands that keep nothing in the heap for each argument, or count it themselves. All others are assumed to copy every argument.
+    private static final Set<String> STREAMING =
+            Set.of(
+                    ("del unlink exists touch mget mset msetnx hset hmset hmget hdel sadd srem smismember"
+                                    + " lpush rpush lpushx rpushx zadd zrem zmscore pfadd bf.madd bf.mexists"
+                                    + " eval evalsha eval_ro evalsha_ro fcall fcall_ro")
+                            .split(" ", -1));
 
     /// Commands whose values are copied for the log after they have been stored.
     private static final Set<String> REWRITTEN =
@@ -64,11 +81,26 @@ public final class HeapRoom {
         CommandException.check(HeapBudget.hasRoom(bytes), FULL);
     }
 
-    /// Requires room for what a write copies after it has changed something, when it is too late to refuse it.
+    /// Refuses what a client wants to keep until a later command, unless its account has room. The caller then charges the account.
+    public static void requireKept(Client client, long bytes) {
+        CommandException.check(client.heap().hasRoom(bytes), KEPT_FULL);
+    }
+
+    /// Requires room for all that a command may copy of its arguments. After it has changed something, it is too late to refuse it.
     ///
     /// @param logged whether anybody reads the log
-    static void requireForWrite(Command command, Args args, boolean logged) {
-        if (args.span() >= UNCHECKED_BYTES) {
+    /// @param remembersKeys whether the node keeps the name of each key that the command writes
+    static void requireForArguments(
+            Command command, Args args, boolean logged, boolean remembersKeys) {
+        if (remembersKeys || !STREAMING.contains(command.name())) {
+            long bytes = (long) ARGUMENT_BYTES * args.count();
+            for (int i = 0; i < args.count(); i++) {
+                // A longer one is checked when it is copied; most never are.
+                bytes += args.bytes(i) < UNCHECKED_BYTES ? ARGUMENT_COPIES * args.bytes(i) : 0;
+            }
+            require(bytes);
+        }
+        if (command.has(Flag.WRITE)) {
             requireForLongWrite(command, args, logged);
         }
     }

@@ -44,8 +44,8 @@ public final class KeyRouting {
             return true;
         }
         if (command.isExec()) {
-            for (QueuedCommand queued : client.transaction().queue()) {
-                if (!queued.command().has(flag)) {
+            for (Command queued : client.transaction().commands()) {
+                if (!queued.has(flag)) {
                     return true;
                 }
             }
@@ -73,8 +73,8 @@ public final class KeyRouting {
         if (!command.isExec()) {
             return command.has(flag);
         }
-        for (QueuedCommand queued : client.transaction().queue()) {
-            if (queued.command().has(flag)) {
+        for (Command queued : client.transaction().commands()) {
+            if (queued.has(flag)) {
                 return true;
             }
         }
@@ -134,12 +134,12 @@ public final class KeyRouting {
             return mayUse(client, command, args, test);
         }
         Args queuedArgs = ctx.spareArgs();
-        for (QueuedCommand queued : client.transaction().queue()) {
-            queuedArgs.bind(queued.addresses(), queued.lengths(), 0, queued.lengths().length);
-            if (mayUse(client, queued.command(), queuedArgs, test)) {
+        for (var cursor = client.transaction().cursor(); cursor.next(queuedArgs); ) {
+            Command queued = client.transaction().commandAt(cursor);
+            if (mayUse(client, queued, queuedArgs, test)) {
                 return true;
             }
-            if (queued.command().name().equals("select")) {
+            if (queued.name().equals("select")) {
                 select(ctx, queuedArgs);
             }
         }
@@ -176,10 +176,10 @@ public final class KeyRouting {
             return;
         }
         Args queuedArgs = ctx.spareArgs();
-        for (QueuedCommand queued : client.transaction().queue()) {
-            queuedArgs.bind(queued.addresses(), queued.lengths(), 0, queued.lengths().length);
-            lookAt(ctx, queued.command(), queuedArgs);
-            if (queued.command().name().equals("select")) {
+        for (var cursor = client.transaction().cursor(); cursor.next(queuedArgs); ) {
+            Command queued = client.transaction().commandAt(cursor);
+            lookAt(ctx, queued, queuedArgs);
+            if (queued.name().equals("select")) {
                 select(ctx, queuedArgs);
             }
         }

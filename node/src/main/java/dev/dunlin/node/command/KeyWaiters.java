@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
 /// start; the client that came first is served first. So a blocking command is an ordinary handler that calls
 /// [CommandContext#block] when it finds nothing. Redis does the same since 7.2.
 ///
-/// Thread: owned by the node's loop. The size is limited by the number of connections and the limit of their query buffers.
+/// Thread: owned by the node's loop. Each wait is charged to its client.
 public final class KeyWaiters {
+    /// About what a wait takes of the Java heap for each of its keys, besides the name.
+    private static final int KEY_BYTES = 320;
+
     /// What a command waits for.
     ///
     /// @param keys names of the keys; a change of any of them may end the wait
@@ -36,6 +39,14 @@ public final class KeyWaiters {
             boolean alsoWithoutKey,
             long timeoutMs,
             Consumer<ReplyWriter> timedOut) {}
+
+    private static long heapBytes(Wish wish) {
+        long bytes = 0;
+        for (byte[] key : wish.keys) {
+            bytes += KEY_BYTES + key.length;
+        }
+        return bytes;
+    }
 
     private static final class Waiter implements ClientWait {
         private final KeyWaiters owner;
@@ -135,6 +146,13 @@ public final class KeyWaiters {
             command.release();
             return;
         }
+        // The copy of the command is not in the heap, but it needs a limit too.
+        long bytes = heapBytes(wish) + command.memoryBytes();
+        if (!client.heap().hasRoom(bytes)) {
+            command.release();
+            throw new CommandException(HeapRoom.KEPT_FULL);
+        }
+        client.heap().charge(bytes);
         var waiter = new Waiter(this, client, command, wish);
         for (KeyName key : waiter.keys) {
             byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(waiter);
@@ -247,6 +265,7 @@ public final class KeyWaiters {
                 }
             }
         }
+        waiter.client.heap().release(heapBytes(waiter.wish) + waiter.command.memoryBytes());
         waiter.command.release();
     }
 }

@@ -3,6 +3,11 @@ package dev.dunlin.node.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.pubsub.PubSub;
+import dev.dunlin.node.pubsub.Subscriber;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
@@ -18,12 +23,18 @@ public final class Monitors {
     /// How many bytes may wait for one client.
     private static final long PENDING_BYTES_MAX = 32 << 20;
 
-    /// A line is made in the Java heap, with up to four characters for a byte.
-    private static final long SHOWN_BYTES_MAX = Runtime.getRuntime().maxMemory() / 32;
+    /// How many bytes of arguments a line shows. Each takes up to four characters.
+    private static final long SHOWN_BYTES_MAX = 8 << 20;
 
-    private static final String HIDDEN = "\"" + Secrets.HIDDEN + "\"";
+    private static final String HIDDEN = " \"" + Secrets.HIDDEN + "\"";
 
+    private final PubSub pubSub;
     private final Set<Client> clients = new LinkedHashSet<>();
+
+    /// @param pubSub holds the lines until the running batch has ended, as it does messages
+    Monitors(PubSub pubSub) {
+        this.pubSub = pubSub;
+    }
 
     boolean isEmpty() {
         return clients.isEmpty();
@@ -57,60 +68,61 @@ public final class Monitors {
     }
 
     private void send(Client client, BitSet secrets, Args args, long nowMs) {
-        byte[] line = line(client, secrets, args, nowMs);
-        List<Client> slow = new ArrayList<>();
-        for (Client monitor : clients) {
+        List<Subscriber> reading = new ArrayList<>();
+        for (Client monitor : List.copyOf(clients)) {
             if (monitor.link().outputBufferBytes() > PENDING_BYTES_MAX) {
-                slow.add(monitor);
+                clients.remove(monitor);
+                monitor.link().close();
             } else {
-                monitor.link().send(reply -> reply.raw(line));
+                reading.add(monitor.subscriber());
             }
         }
-        slow.forEach(monitor -> {
-            clients.remove(monitor);
-            monitor.link().close();
-        });
+        pubSub.send(reading, line(client, secrets, args, nowMs));
     }
 
-    private static byte[] line(Client client, BitSet secrets, Args args, long nowMs) {
-        var text = new StringBuilder();
-        text.append('+').append(nowMs / 1000).append('.');
-        text.append("%06d".formatted(nowMs % 1000 * 1000));
-        text.append(" [").append(client.database()).append(' ');
-        text.append(client.isScript() ? "lua" : client.link().peerAddress()).append(']');
+    private static ByteBuf line(Client client, BitSet secrets, Args args, long nowMs) {
+        ByteBuf line = PooledByteBufAllocator.DEFAULT.directBuffer();
+        String from = client.isScript() ? "lua" : client.link().peerAddress();
+        String micros = Long.toString(1_000_000 + nowMs % 1000 * 1000).substring(1);
+        line.writeCharSequence(
+                "+" + nowMs / 1000 + "." + micros + " [" + client.database() + " " + from + "]",
+                UTF_8);
         for (int i = 0; i < args.count(); i++) {
-            text.append(' ');
-            if (text.length() / 4L + args.bytes(i) > SHOWN_BYTES_MAX) {
-                text.append("\"... (").append(args.count() - i).append(" more arguments)\"");
+            if (line.writerIndex() / 4L + args.bytes(i) > SHOWN_BYTES_MAX) {
+                line.writeCharSequence(
+                        " \"... (" + (args.count() - i) + " more arguments)\"", UTF_8);
                 break;
             } else if (secrets.get(i)) {
-                text.append(HIDDEN);
+                line.writeCharSequence(HIDDEN, UTF_8);
             } else {
-                quote(text, args.copy(i));
+                quote(line, args.address(i), args.bytes(i));
             }
         }
-        return text.append("\r\n").toString().getBytes(UTF_8);
+        return line.writeByte('\r').writeByte('\n');
     }
 
-    private static void quote(StringBuilder text, byte[] bytes) {
-        text.append('"');
-        for (byte b : bytes) {
+    private static void quote(ByteBuf line, long address, int bytes) {
+        line.ensureWritable(bytes + 3).writeByte(' ').writeByte('"');
+        for (int i = 0; i < bytes; i++) {
+            byte b = Memory.getByte(address + i);
             switch (b) {
-                case '\\', '"' -> text.append('\\').append((char) b);
-                case '\n' -> text.append("\\n");
-                case '\r' -> text.append("\\r");
-                case '\t' -> text.append("\\t");
-                case 7 -> text.append("\\a");
-                case '\b' -> text.append("\\b");
+                case '\\', '"' -> line.writeByte('\\').writeByte(b);
+                case '\n' -> line.writeByte('\\').writeByte('n');
+                case '\r' -> line.writeByte('\\').writeByte('r');
+                case '\t' -> line.writeByte('\\').writeByte('t');
+                case 7 -> line.writeByte('\\').writeByte('a');
+                case '\b' -> line.writeByte('\\').writeByte('b');
                 default -> {
                     if (b >= ' ' && b < 127) {
-                        text.append((char) b);
+                        line.writeByte(b);
                     } else {
-                        text.append("\\x%02x".formatted(b & 0xFF));
+                        line.writeByte('\\').writeByte('x');
+                        line.writeByte(Character.forDigit((b >> 4) & 15, 16));
+                        line.writeByte(Character.forDigit(b & 15, 16));
                     }
                 }
             }
         }
-        text.append('"');
+        line.writeByte('"');
     }
 }

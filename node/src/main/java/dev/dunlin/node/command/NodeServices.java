@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.pubsub.PubSub;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// Thread: called on the node's loop.
 public interface NodeServices {
     KeyspaceStats stats();
+
+    /// {@return the account on which everything draws that the node keeps in the Java heap for its clients}
+    HeapAccount heap();
 
     /// {@return whether this node may delete expired keys now} A replica leaves that to its primary. No node does it while
     /// writes are paused, while it loads its data set, or in `import-mode`.

@@ -53,6 +53,11 @@ record QueuedCommand(Command command, long[] addresses, int[] lengths, ByteBuf m
         args.bind(addresses, lengths, 0, addresses.length);
     }
 
+    /// {@return what it takes, in the Java heap and outside}
+    long memoryBytes() {
+        return bytes + (long) (Long.BYTES + Integer.BYTES) * lengths.length;
+    }
+
     void release() {
         memory.release();
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.offheap.Entry;
 import java.util.LinkedHashSet;
@@ -14,6 +15,11 @@ final class ReplicaKeys {
     /// The clock is read once for so many keys.
     private static final int BATCH = 64;
 
+    /// About what a key takes of the Java heap besides its name.
+    private static final int KEY_BYTES = 100;
+
+    private final HeapAccount heap;
+    private boolean full;
     private final CommandContext ctx;
     private final LongSupplier clockNs;
 
@@ -21,14 +27,23 @@ final class ReplicaKeys {
     private final LinkedHashSet<KeyName> keys = new LinkedHashSet<>();
 
     /// @param clockNs a monotonic clock
-    ReplicaKeys(CommandContext ctx, LongSupplier clockNs) {
+    ReplicaKeys(CommandContext ctx, LongSupplier clockNs, HeapAccount heap) {
+        this.heap = heap;
         this.ctx = ctx;
         this.clockNs = clockNs;
     }
 
     /// Notes that a client has changed a key. Whether the key expires is found out later.
     void written(int database, byte[] key) {
-        keys.add(new KeyName(database, key));
+        if (keys.add(new KeyName(database, key))) {
+            heap.charge(KEY_BYTES + key.length);
+            full = !heap.hasRoom(0);
+        }
+    }
+
+    /// {@return whether clients' writes must be refused until keys have been forgotten}
+    boolean isFull() {
+        return full;
     }
 
     /// {@return how many keys are remembered}
@@ -39,6 +54,8 @@ final class ReplicaKeys {
     /// Forgets all keys, because the node has become a primary, or its data set is another one.
     void clear() {
         keys.clear();
+        heap.release(heap.bytes());
+        full = false;
     }
 
     /// Deletes those that have expired, and forgets those that do not expire. Each key is looked at once, if there is time.
@@ -48,7 +65,10 @@ final class ReplicaKeys {
             KeyName key = keys.removeFirst();
             if (stays(key, nowMs)) {
                 keys.add(key);
+            } else {
+                heap.release(KEY_BYTES + key.name().length);
             }
+            full = !heap.hasRoom(0);
             if (left % BATCH == 0 && clockNs.getAsLong() - deadlineNs > 0) {
                 return;
             }

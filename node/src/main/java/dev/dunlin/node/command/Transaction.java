@@ -8,7 +8,18 @@ import java.util.List;
 ///
 /// Thread: owned by the node's loop.
 public final class Transaction {
-    private final List<QueuedCommand> queue = new ArrayList<>();
+    /// The tag of each command is its position in `commands`.
+    private final CommandQueue queue = new CommandQueue();
+
+    /// Each command that is queued, once.
+    private final List<Command> commands = new ArrayList<>(0);
+
+    /// Most arguments of any queued command.
+    private int argumentsMax;
+
+    /// Whether EXEC is reading the queue.
+    private boolean running;
+
     private long queuedBytes;
 
     /// The database of the last SELECT that is queued, or -1.
@@ -65,8 +76,33 @@ public final class Transaction {
         watchedKeyChanged = true;
     }
 
-    List<QueuedCommand> queue() {
-        return queue;
+    /// {@return how much native memory the queued commands take}
+    long memoryBytes() {
+        return queue.memoryBytes();
+    }
+
+    /// {@return the Java heap that it takes to go through the queue}
+    long heapBytesToRead() {
+        return 2L * argumentsMax * (Long.BYTES + Integer.BYTES);
+    }
+
+    /// {@return each command that is queued, once}
+    List<Command> commands() {
+        return commands;
+    }
+
+    /// {@return a position before the first queued command; see [#commandAt]}
+    CommandQueue.Cursor cursor() {
+        return queue.cursor();
+    }
+
+    Command commandAt(CommandQueue.Cursor cursor) {
+        return commands.get(cursor.tag());
+    }
+
+    /// While EXEC runs, [#close] does nothing: the client may be disconnected in the middle of a long script.
+    void running(boolean yes) {
+        running = yes;
     }
 
     /// Copies a command to the end of the queue, unless it is known already that none will run.
@@ -76,16 +112,20 @@ public final class Transaction {
         if (broken || watchedKeyChanged) {
             return;
         }
-        QueuedCommand queued = QueuedCommand.copyOf(command, args);
-        queuedBytes += queued.bytes();
-        queue.add(queued);
+        if (!commands.contains(command)) {
+            commands.add(command);
+        }
+        queuedBytes += queue.add(commands.indexOf(command), args);
+        argumentsMax = Math.max(argumentsMax, args.count());
     }
 
     /// Ends the transaction; watches end separately.
     void close() {
-        for (QueuedCommand queued : queue) {
-            queued.release();
+        if (running) {
+            return;
         }
+        commands.clear();
+        argumentsMax = 0;
         queue.clear();
         queuedBytes = 0;
         selected = -1;

@@ -10,6 +10,7 @@ import static dev.dunlin.node.command.Flag.NO_MULTI;
 import static dev.dunlin.node.command.Flag.SKIP_SLOWLOG;
 import static dev.dunlin.node.command.Flag.STALE;
 
+import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.List;
@@ -71,6 +72,10 @@ public final class TransactionCommands {
             reply.nilArray();
             return;
         }
+        if (!client.fromPrimary() && !HeapBudget.hasRoom(transaction.heapBytesToRead())) {
+            discard(ctx, client);
+            throw new CommandException(RespError.execAborted(HeapRoom.FULL));
+        }
         ctx.watches().unwatch(client);
         ctx.runner().runQueued(client, reply);
         // The effects of the queued commands have been logged, so EXEC itself is not.
@@ -101,6 +106,11 @@ public final class TransactionCommands {
             throw new CommandException(RespError.WATCH_IN_MULTI);
         }
         if (!transaction.watchedKeyChanged()) {
+            long bytes = 0;
+            for (int i = 1; i < args.count(); i++) {
+                bytes += Watches.WATCH_BYTES + args.bytes(i);
+            }
+            HeapRoom.requireKept(ctx.client(), bytes);
             for (int i = 1; i < args.count(); i++) {
                 byte[] name = args.copy(i);
                 ctx.watches()

@@ -13,6 +13,9 @@ import java.util.Map;
 ///
 /// Thread: owned by the node's loop.
 public final class Watches {
+    /// About what a watch takes of the Java heap besides the name of its key.
+    static final int WATCH_BYTES = 340;
+
     /// One client's interest in one key.
     static final class Watch {
         private final Client client;
@@ -65,6 +68,7 @@ public final class Watches {
         if (!mine.containsKey(key)) {
             var watch = new Watch(client, key, expired);
             mine.put(key, watch);
+            client.heap().charge(WATCH_BYTES + name.length);
             byKey.computeIfAbsent(key, _ -> new LinkedHashMap<>()).put(client, watch);
         }
     }
@@ -81,6 +85,7 @@ public final class Watches {
             return;
         }
         for (KeyName key : mine.keySet()) {
+            client.heap().release(WATCH_BYTES + key.name().length);
             Map<Client, Watch> others = byKey.get(key);
             if (others != null) {
                 others.remove(client);

@@ -52,6 +52,16 @@ public final class HeapAccount {
         return moreBytes <= freeBytes() || bytes + moreBytes <= GUARANTEED_BYTES;
     }
 
+    /// {@return whether an owner that can drop entries, such as a cache or a log, should do so} It may take half of what the others leave.
+    public boolean shouldShrink() {
+        return bytes > freeBytes() && bytes > GUARANTEED_BYTES;
+    }
+
+    /// {@return whether small accounts have together taken the node so far beyond its limit that large ones must be closed}
+    public boolean isOverdrawn() {
+        return -freeBytes() > nodeBytesMax / 4;
+    }
+
     /// Counts bytes, even beyond the limit.
     public void charge(long moreBytes) {
         bytes += moreBytes;

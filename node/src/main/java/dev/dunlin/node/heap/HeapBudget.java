@@ -51,6 +51,16 @@ public final class HeapBudget {
         return MAX_BYTES / 8;
     }
 
+    /// {@return how many arguments a request may have} Each takes 12 bytes here, and up to three times that in a replica.
+    public static long argumentsMax() {
+        return MAX_BYTES / 64;
+    }
+
+    /// {@return how much the JVM has taken from the system for the heap}
+    public static long committedBytes() {
+        return Runtime.getRuntime().totalMemory();
+    }
+
     /// {@return whether so many bytes may be taken now} Collects garbage before it says no.
     public static boolean hasRoom(long bytes) {
         if (bytes < UNCHECKED_BYTES || bytes <= freeBytes()) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.metrics;
 
+import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.observe.ProcessStats;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.lang.management.ManagementFactory;
@@ -14,14 +15,13 @@ final class ProcessMetrics {
     // spotless:off
     static void write(Metrics page) {
         ProcessStats.CpuTime cpu = ProcessStats.processCpu();
-        Runtime jvm = Runtime.getRuntime();
         long collectingMs = ManagementFactory.getGarbageCollectorMXBeans().stream().mapToLong(gc -> Math.max(0, gc.getCollectionTime())).sum();
         page.counter("redis_cpu_sys_seconds_total", cpu.system(), "Processor time of the process in the kernel.");
         page.counter("redis_cpu_user_seconds_total", cpu.user(), "Processor time of the process outside the kernel.");
         page.gauge("process_open_fds", ProcessStats.fileHandlesOpen(), "File handles that are open.");
         page.gauge("process_max_fds", ProcessStats.fileHandlesMax(), "File handles that may be open.");
-        page.gauge("dunlin_heap_used_bytes", jvm.totalMemory() - jvm.freeMemory(), "Java heap in use, garbage included.");
-        page.gauge("dunlin_heap_max_bytes", jvm.maxMemory(), "The limit of the Java heap.");
+        page.gauge("dunlin_heap_used_bytes", HeapBudget.usedBytes(), "Java heap in use, garbage included.");
+        page.gauge("dunlin_heap_max_bytes", HeapBudget.maxBytes(), "The limit of the Java heap.");
         page.gauge("dunlin_buffer_pool_bytes", PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory(),
                 "Memory that was taken from the system for buffers.");
         page.counter("dunlin_gc_seconds_total", collectingMs / 1e3, "Time spent collecting garbage.");

@@ -17,6 +17,7 @@ import dev.dunlin.node.command.KeyRouting;
 import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.loop.NodeLoop;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -108,7 +109,7 @@ final class SlotSenders implements KeyChanges {
                         order.slots(),
                         new SlotExport(!credentials.isEmpty(), silenceMsMax),
                         credentials,
-                        Runtime.getRuntime().maxMemory() / 16));
+                        HeapBudget.queueBytesMax() / 2));
     }
 
     /// Starts those whose turn has come.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
+import dev.dunlin.node.heap.HeapAccount;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,6 +24,10 @@ public final class CommandLog {
 
     /// How many bytes of an argument are kept. A longer one is cut, and then says how many are missing.
     public static final int ARGUMENT_BYTES_MAX = 128;
+
+    // About what an entry and each of its arguments take of the Java heap besides their bytes.
+    private static final int ENTRY_BYTES = 200;
+    private static final int ARGUMENT_BYTES = 28;
 
     /// One command.
     ///
@@ -47,12 +52,26 @@ public final class CommandLog {
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
     private long nextId;
     private long max;
+    private final HeapAccount heap;
+
+    /// @param heap a new account; the oldest entries are dropped when it is too large
+    public CommandLog(HeapAccount heap) {
+        this.heap = heap;
+    }
+
+    private static long heapBytes(Entry entry) {
+        long bytes = (long) ENTRY_BYTES + entry.clientName.length();
+        for (byte[] argument : entry.arguments) {
+            bytes += ARGUMENT_BYTES + argument.length;
+        }
+        return bytes;
+    }
 
     /// Keeps at most this many entries from now on.
     public void limit(long entriesMax) {
         max = entriesMax;
-        while (entries.size() > max) {
-            entries.removeLast();
+        while (entries.size() > max || heap.shouldShrink()) {
+            heap.release(heapBytes(entries.removeLast()));
         }
     }
 
@@ -60,6 +79,7 @@ public final class CommandLog {
     public void add(
             long timeSeconds, long value, List<byte[]> arguments, String peer, String clientName) {
         entries.addFirst(new Entry(nextId++, timeSeconds, value, arguments, peer, clientName));
+        heap.charge(heapBytes(entries.getFirst()));
         limit(max);
     }
 
@@ -79,5 +99,6 @@ public final class CommandLog {
 
     public void clear() {
         entries.clear();
+        heap.release(heap.bytes());
     }
 }

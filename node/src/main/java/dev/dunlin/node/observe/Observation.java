@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
+import dev.dunlin.node.heap.HeapAccount;
 import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -29,14 +30,14 @@ public final class Observation {
 
     /// @param transport how sockets are watched
     /// @param startMs time of the loop's clock
-    public Observation(String transport, long startMs, RandomGenerator random) {
+    public Observation(String transport, long startMs, RandomGenerator random, HeapAccount heap) {
         this.transport = transport;
         this.startMs = startMs;
         byte[] id = new byte[RUN_ID_BYTES];
         random.nextBytes(id);
         this.runId = HexFormat.of().formatHex(id);
         for (CommandLog.Kind kind : CommandLog.Kind.values()) {
-            logs.put(kind, new CommandLog());
+            logs.put(kind, new CommandLog(heap.open()));
         }
     }
 

@@ -4,9 +4,13 @@ package dev.dunlin.node.pubsub;
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.Decimal;
+import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// A turn of the loop may publish many messages to the same clients. They are collected, so that each client is sent all of them
-/// together.
+/// together. One command may cause millions, as keyspace notifications do: beyond a limit they wait in native memory, and when that is
+/// used up too, the client with the most is disconnected.
 ///
 /// Thread: owned by the node's loop.
 public final class PubSub {
@@ -32,11 +37,14 @@ public final class PubSub {
     /// Longest channel or pattern that a client can subscribe to.
     public static final int NAME_BYTES_MAX = 64 * 1024;
 
-    /// About what a subscription takes in the Java heap besides its name.
-    private static final int SUBSCRIPTION_BYTES = 400;
+    // About what waiting messages take of the Java heap: for a body, for an audience, and for each
+    // of its members.
+    private static final int BODY_BYTES = 160;
+    private static final int AUDIENCE_BYTES = 24;
+    private static final int MEMBER_BYTES = 6;
 
-    /// Subscriptions may take this part of the Java heap.
-    private static final int HEAP_SHARE = 4;
+    /// From here on, waiting messages are moved out of the Java heap.
+    private static final int WAITING_HEAP_BYTES_MAX = 2 << 20;
 
     /// Room for `$`, a length and a line end.
     private static final int HEADER_BYTES_MAX = 16;
@@ -45,13 +53,17 @@ public final class PubSub {
 
     private final Executor afterBatch;
     private final ByteBufAllocator allocator;
-    private final long heapBytesMax;
+    private final long waitingBytesMax;
+    private final ReplyWriter encoder;
     private final Map<Bytes, Audience> channels = new LinkedHashMap<>();
     private final Map<Bytes, Audience> patterns = new LinkedHashMap<>();
     private final Map<Bytes, Audience> shardChannels = new LinkedHashMap<>();
 
-    /// Estimated size of all subscriptions.
+    /// What the messages in `bodies` take of the Java heap, and of native memory.
     private long heapBytes;
+
+    private long bodyBytes;
+    private boolean scheduled;
 
     /// Who has messages waiting, and the memory of these messages.
     private List<Subscriber> waiting = new ArrayList<>();
@@ -59,14 +71,12 @@ public final class PubSub {
     private final List<ByteBuf> bodies = new ArrayList<>();
 
     /// @param afterBatch runs a task on the loop when the running batch of commands has ended
-    public PubSub(Executor afterBatch, ByteBufAllocator allocator) {
-        this(afterBatch, allocator, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
-    }
-
-    PubSub(Executor afterBatch, ByteBufAllocator allocator, long heapBytesMax) {
+    /// @param waitingBytesMax how much native memory the messages of one batch may take
+    public PubSub(Executor afterBatch, ByteBufAllocator allocator, long waitingBytesMax) {
         this.afterBatch = afterBatch;
         this.allocator = allocator;
-        this.heapBytesMax = heapBytesMax;
+        this.waitingBytesMax = waitingBytesMax;
+        this.encoder = new ReplyWriter(allocator);
     }
 
     private Map<Bytes, Audience> audiences(Kind kind) {
@@ -95,13 +105,6 @@ public final class PubSub {
         return audience == null ? 0 : audience.members().size();
     }
 
-    /// {@return whether there is memory for this many more subscriptions}
-    ///
-    /// @param nameBytes length of all their names together
-    public boolean hasRoom(int count, long nameBytes) {
-        return heapBytes + (long) count * SUBSCRIPTION_BYTES + nameBytes <= heapBytesMax;
-    }
-
     /// Does nothing if the client has subscribed to that name before.
     ///
     /// @param slot the hash slot of a shard channel
@@ -111,7 +114,6 @@ public final class PubSub {
                     .computeIfAbsent(name, _ -> new Audience(kind, name, slot))
                     .members()
                     .add(subscriber);
-            heapBytes += SUBSCRIPTION_BYTES + name.length();
         }
     }
 
@@ -125,7 +127,6 @@ public final class PubSub {
                                 audience.members().remove(subscriber);
                                 return audience.members().isEmpty() ? null : audience;
                             });
-            heapBytes -= SUBSCRIPTION_BYTES + name.length();
         }
     }
 
@@ -169,21 +170,65 @@ public final class PubSub {
             return 0;
         }
         ByteBuf body = encode(channel, channelBytes, content, contentBytes);
-        if (bodies.isEmpty()) {
-            afterBatch.execute(this::sendWaiting);
-        }
-        bodies.add(body);
+        keep(body);
         int receivers = 0;
         for (Audience audience : receiving) {
-            Message message = audience.message(body);
-            for (Subscriber subscriber : audience.members()) {
-                if (subscriber.add(message)) {
-                    waiting.add(subscriber);
-                }
-            }
+            add(audience.members(), audience.message(body));
             receivers += audience.members().size();
         }
         return receivers;
+    }
+
+    /// Sends bytes that are encoded already, such as a line of MONITOR, after the running batch. Takes over `line`.
+    public void send(Collection<Subscriber> receivers, ByteBuf line) {
+        keep(line);
+        add(receivers, new Message(null, null, line));
+    }
+
+    private void keep(ByteBuf body) {
+        if (heapBytes > WAITING_HEAP_BYTES_MAX || bodyBytes > waitingBytesMax / 4) {
+            encodeWaiting();
+        }
+        if (!scheduled) {
+            scheduled = true;
+            afterBatch.execute(this::sendWaiting);
+        }
+        bodies.add(body);
+        heapBytes += BODY_BYTES;
+        bodyBytes += body.capacity();
+    }
+
+    private void add(Collection<Subscriber> receivers, Message message) {
+        for (Subscriber subscriber : receivers) {
+            if (subscriber.add(message)) {
+                waiting.add(subscriber);
+            }
+        }
+        heapBytes += AUDIENCE_BYTES + (long) MEMBER_BYTES * receivers.size();
+    }
+
+    private void encodeWaiting() {
+        long total = waiting.stream().mapToLong(Subscriber::waitingBytes).sum();
+        for (Subscriber subscriber : waiting) {
+            total -= subscriber.waitingBytes();
+            subscriber.encodeWaiting(encoder, waitingBytesMax - subscriber.waitingBytes());
+            total += subscriber.waitingBytes();
+            while (total > waitingBytesMax) {
+                Subscriber largest =
+                        Collections.max(
+                                waiting, Comparator.comparingLong(Subscriber::waitingBytes));
+                total -= largest.waitingBytes();
+                largest.overflow();
+            }
+        }
+        releaseBodies();
+    }
+
+    private void releaseBodies() {
+        bodies.forEach(ByteBuf::release);
+        bodies.clear();
+        heapBytes = 0;
+        bodyBytes = 0;
     }
 
     /// Same, for a message that another node of the cluster has sent.
@@ -247,6 +292,7 @@ public final class PubSub {
 
     /// Runs as a task of its own, when no batch is running, so that everything is written before the messages are released.
     private void sendWaiting() {
+        scheduled = false;
         List<Subscriber> all = waiting;
         waiting = new ArrayList<>();
         try {
@@ -254,8 +300,7 @@ public final class PubSub {
                 send(subscriber);
             }
         } finally {
-            bodies.forEach(ByteBuf::release);
-            bodies.clear();
+            releaseBodies();
         }
     }
 
@@ -263,9 +308,11 @@ public final class PubSub {
     private static void send(Subscriber subscriber) {
         try {
             subscriber.sendWaiting();
-        } catch (OutOfMemoryError e) {
-            LOG.warn("subscriber closed reason=out_of_memory", e);
-            subscriber.dropWaiting();
+        } catch (OutOfMemoryError noBuffer) {
+            subscriber.overflow();
+        }
+        if (subscriber.hasOverflowed()) {
+            LOG.warn("subscriber closed reason=out_of_memory");
             subscriber.close();
         }
     }

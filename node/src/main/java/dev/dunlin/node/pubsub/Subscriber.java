@@ -2,12 +2,14 @@
 package dev.dunlin.node.pubsub;
 
 import dev.dunlin.clusterbus.model.Bytes;
+import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.resp.ReplyWriter;
+import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +25,37 @@ public final class Subscriber {
         void close();
     }
 
+    /// About what a subscription takes of the Java heap besides its name.
+    public static final int SUBSCRIPTION_BYTES = 400;
+
+    /// A list that has grown beyond this is not kept for the next turn.
+    private static final int KEPT_MESSAGES_MAX = 128;
+
     private final Outlet outlet;
+    private final HeapAccount heap;
+    private final BooleanSupplier resp3;
     private final Set<Bytes> channels = LinkedHashSet.newLinkedHashSet(1);
     private final Set<Bytes> patterns = LinkedHashSet.newLinkedHashSet(1);
     private final Set<Bytes> shardChannels = LinkedHashSet.newLinkedHashSet(1);
-    private final List<Message> waiting = new ArrayList<>(1);
+    private final ArrayList<Message> waiting = new ArrayList<>(1);
     private int total;
 
-    public Subscriber(Outlet outlet) {
+    /// Messages that come before those in `waiting`, as they are sent; see [#encodeWaiting].
+    private final ArrayList<ByteBuf> encoded = new ArrayList<>(0);
+
+    private long encodedBytes;
+
+    /// Whether it is on the list of those that [PubSub] serves after the batch.
+    private boolean listed;
+
+    /// Whether messages were dropped. Then it gets no more, and is closed after the batch.
+    private boolean overflowed;
+
+    /// @param heap the client's account, to which its subscriptions are charged
+    /// @param resp3 whether the client uses RESP3 at the moment
+    public Subscriber(Outlet outlet, HeapAccount heap, BooleanSupplier resp3) {
+        this.heap = heap;
+        this.resp3 = resp3;
         this.outlet = outlet;
     }
 
@@ -50,14 +75,20 @@ public final class Subscriber {
     /// {@return false when the client has subscribed to that name before}
     boolean subscribe(Kind kind, Bytes name) {
         boolean added = all(kind).add(name);
-        total += added ? 1 : 0;
+        if (added) {
+            total++;
+            heap.charge(SUBSCRIPTION_BYTES + name.length());
+        }
         return added;
     }
 
     /// {@return false when the client has not subscribed to that name}
     boolean unsubscribe(Kind kind, Bytes name) {
         boolean removed = all(kind).remove(name);
-        total -= removed ? 1 : 0;
+        if (removed) {
+            total--;
+            heap.release(SUBSCRIPTION_BYTES + name.length());
+        }
         return removed;
     }
 
@@ -75,8 +106,46 @@ public final class Subscriber {
 
     /// Writes what is waiting now, so that it comes before the next reply. Only for the reply of a command of this client.
     public void writeWaiting(ReplyWriter reply) {
+        encoded.forEach(reply::shared);
         waiting.forEach(message -> message.writeTo(reply));
-        waiting.clear();
+        dropWaiting();
+    }
+
+    /// {@return native memory of the messages that [#encodeWaiting] has moved there}
+    public long waitingBytes() {
+        return encodedBytes;
+    }
+
+    /// Moves the waiting messages out of the Java heap, so that their bodies can be released.
+    ///
+    /// @param bytesMax how much more memory they may take; if that is too little, the client is given up
+    void encodeWaiting(ReplyWriter writer, long bytesMax) {
+        writer.begin(resp3.getAsBoolean());
+        boolean fits = true;
+        try {
+            for (int i = 0; i < waiting.size() && fits; i++) {
+                waiting.get(i).writeTo(writer);
+                fits = writer.takenBytes() <= bytesMax;
+            }
+        } catch (OutOfMemoryError noBuffer) {
+            fits = false;
+        }
+        encodedBytes += writer.takenBytes();
+        writer.finish(encoded::add);
+        forgetMessages();
+        if (!fits) {
+            overflow();
+        }
+    }
+
+    /// Drops its messages for lack of memory. It cannot be closed at once, because a command is running.
+    void overflow() {
+        overflowed = true;
+        dropWaiting();
+    }
+
+    boolean hasOverflowed() {
+        return overflowed;
     }
 
     /// Writes that a subscription has ended.
@@ -93,14 +162,20 @@ public final class Subscriber {
         reply.integer(count(kind));
     }
 
-    /// {@return whether it is the first message that waits}
+    /// {@return whether the caller must note that it has messages}
     boolean add(Message message) {
+        if (overflowed) {
+            return false;
+        }
         waiting.add(message);
-        return waiting.size() == 1;
+        boolean first = !listed;
+        listed = true;
+        return first;
     }
 
     void sendWaiting() {
-        if (!waiting.isEmpty()) {
+        listed = false;
+        if (!waiting.isEmpty() || !encoded.isEmpty()) {
             outlet.send(this::writeWaiting);
         }
     }
@@ -111,7 +186,21 @@ public final class Subscriber {
     }
 
     void dropWaiting() {
+        forgetMessages();
+        if (!encoded.isEmpty()) {
+            encoded.forEach(ByteBuf::release);
+            encoded.clear();
+            encoded.trimToSize();
+            encodedBytes = 0;
+        }
+    }
+
+    private void forgetMessages() {
+        boolean wasLong = waiting.size() > KEPT_MESSAGES_MAX;
         waiting.clear();
+        if (wasLong) {
+            waiting.trimToSize();
+        }
     }
 
     void close() {

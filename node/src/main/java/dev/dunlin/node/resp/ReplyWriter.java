@@ -23,6 +23,9 @@ public final class ReplyWriter {
 
     private static final int BUFFER_BYTES = 16 * 1024;
 
+    /// Each buffer costs Java heap, so those of a long reply grow to this size.
+    private static final int LONG_BUFFER_BYTES = 256 * 1024;
+
     /// How many bytes the replies to a client may take before [Room] is asked.
     private static final int SMALL_BYTES_MAX = 64 * 1024;
 
@@ -58,6 +61,13 @@ public final class ReplyWriter {
         }
     }
 
+    /// The reply is being dropped, so the command that writes it need not go on; see [#mayStop].
+    public static final class Dropped extends RuntimeException {
+        Dropped() {
+            super("the reply is dropped", null, false, false);
+        }
+    }
+
     private final ByteBufAllocator allocator;
     private final Room room;
 
@@ -81,6 +91,7 @@ public final class ReplyWriter {
     private long earlierBytes;
 
     private boolean mayWait;
+    private boolean mayStop;
 
     /// From how many bytes a reply is dropped; 0 when it never is.
     private long droppedFromBytes;
@@ -102,6 +113,11 @@ public final class ReplyWriter {
     /// Sets whether the following replies may be interrupted by [NoRoom]. Only a command that changes nothing can be run again.
     public void mayWait(boolean yes) {
         mayWait = yes;
+    }
+
+    /// Sets whether the following reply may be interrupted by [Dropped]. A read can ask for terabytes, which would take hours to drop.
+    public void mayStop(boolean yes) {
+        mayStop = yes;
     }
 
     /// From now on, a reply for which there is no memory is dropped. So a command that has changed something always runs
@@ -493,12 +509,21 @@ public final class ReplyWriter {
 
     private void nextBuffer(long bytes) {
         if (dropping) {
+            if (mayStop) {
+                throw new Dropped();
+            }
             at = start;
             limit = start + Math.max(BUFFER_BYTES, bytes);
             return;
         }
         ByteBuf full = current;
-        int usualBytes = full == null ? FIRST_BUFFER_BYTES : BUFFER_BYTES;
+        int usualBytes =
+                full == null
+                        ? FIRST_BUFFER_BYTES
+                        : Math.clamp(
+                                Long.highestOneBit(takenBytes / 64),
+                                BUFFER_BYTES,
+                                LONG_BUFFER_BYTES);
         int nextBytes = (int) Math.max(usualBytes, bytes);
         if (mayWait && takenBytes + nextBytes > SMALL_BYTES_MAX) {
             room.require(takenBytes + nextBytes, takenBytes - earlierBytes + nextBytes);

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// get hello\r\n                             ->  the same
 /// ```
 ///
-/// Each connection has its own parser, because a request may arrive in pieces. Between calls the parser remembers which arguments
-/// of an incomplete request it has seen, so that a request of a million arguments is not parsed from its start at each read.
+/// Each connection has its own parser, because a request may arrive in pieces. Between calls the parser remembers how far it has
+/// checked an incomplete request, so that a request of a million arguments is parsed twice and not at each read. That takes no memory.
 ///
 /// Limits and error texts are Redis's ([RESP protocol spec](https://redis.io/docs/latest/develop/reference/protocol-spec/)).
 ///
@@ -30,8 +30,8 @@ public final class RequestParser {
     /// Below this many arguments it is cheaper to parse an incomplete request again than to remember it.
     private static final int REMEMBERED_ARGUMENTS_MIN = 64;
 
-    /// Arrays with room for more arguments than this are dropped when their request is complete.
-    private static final int KEPT_ARGUMENTS_MAX = 1024;
+    /// With more arguments than this, a request is first checked to its end, and then asks for the memory to list them.
+    private static final int LISTED_AT_ONCE_MAX = 4096;
 
     private static final String RESTORE_ASKING = "restore-asking";
     private static final int PAYLOAD_POSITION = 3;
@@ -48,8 +48,6 @@ public final class RequestParser {
     private int rememberedTotal;
     private int rememberedArguments;
     private int rememberedEnd;
-    private int[] rememberedStarts = new int[0];
-    private int[] rememberedBytes = new int[0];
 
     // Results of a header line.
     private long lineValue;
@@ -121,6 +119,7 @@ public final class RequestParser {
                 return at;
             }
         }
+        boolean lists = done == 0 && total <= LISTED_AT_ONCE_MAX;
         while (done < total) {
             if (at >= to) {
                 return incomplete(requests, start, at, total, done);
@@ -148,14 +147,19 @@ public final class RequestParser {
                 bytesNeeded = end - start;
                 return incomplete(requests, start, at, total, done);
             }
-            requests.addArgument(data, (int) lineValue);
+            if (lists) {
+                requests.addArgument(data, (int) lineValue);
+            }
             at = end;
             done++;
         }
-        if (rememberedArguments > 0) {
-            remember(requests, start, at, total, done);
-            addRemembered(requests, start);
-            forgetArguments();
+        if (!lists) {
+            rememberedArguments = 0;
+            if (!requests.reserve(total)) {
+                return fail(
+                        "too many arguments for the Java heap; send fewer, or raise DUNLIN_HEAP");
+            }
+            list(requests, start, at);
         }
         requests.complete(at);
         return at;
@@ -176,49 +180,27 @@ public final class RequestParser {
 
     private long incomplete(Requests requests, long start, long at, int total, int done) {
         if (done >= REMEMBERED_ARGUMENTS_MIN && at - start <= Integer.MAX_VALUE) {
-            remember(requests, start, at, total, done);
+            rememberedTotal = total;
+            rememberedArguments = done;
+            rememberedEnd = (int) (at - start);
         }
         return rewind(requests);
     }
 
-    /// Remembers the arguments that were found in this call. Those of earlier calls are not touched again, so that a request of
-    /// a million arguments takes no longer when it arrives in thousands of pieces.
-    private void remember(Requests requests, long start, long at, int total, int done) {
-        if (rememberedStarts.length < done) {
-            int length = Math.max(1024, Integer.highestOneBit(done) << 1);
-            rememberedStarts = java.util.Arrays.copyOf(rememberedStarts, length);
-            rememberedBytes = java.util.Arrays.copyOf(rememberedBytes, length);
-        }
-        int first = requests.firstArgument(requests.count()) - rememberedArguments;
-        for (int i = rememberedArguments; i < done; i++) {
-            rememberedStarts[i] = (int) (requests.address(first + i) - start);
-            rememberedBytes[i] = requests.bytes(first + i);
-        }
-        rememberedTotal = total;
-        rememberedArguments = done;
-        rememberedEnd = (int) (at - start);
-    }
-
-    private void addRemembered(Requests requests, long start) {
-        requests.rewind();
-        for (int i = 0; i < rememberedArguments; i++) {
-            requests.addArgument(start + rememberedStarts[i], rememberedBytes[i]);
+    /// Adds the arguments of a complete request, whose header lines have all been checked.
+    private void list(Requests requests, long start, long end) {
+        boolean _ = line(start + 1, end, "", "");
+        long at = lineEnd;
+        while (at < end && line(at + 1, end, "", "")) {
+            requests.addArgument(lineEnd, (int) lineValue);
+            at = lineEnd + lineValue + 2;
         }
     }
 
     /// Makes the next call begin with the first byte of the incomplete request.
     public void forget() {
         bytesNeeded = 0;
-        forgetArguments();
-    }
-
-    /// Forgets the arguments of the incomplete request, and frees the memory for it if it was huge.
-    private void forgetArguments() {
         rememberedArguments = 0;
-        if (rememberedStarts.length > KEPT_ARGUMENTS_MAX) {
-            rememberedStarts = new int[0];
-            rememberedBytes = new int[0];
-        }
     }
 
     private static long rewind(Requests requests) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.resp;
 
+import dev.dunlin.node.heap.HeapBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.util.ArrayList;
@@ -93,7 +94,23 @@ public final class Requests {
 
     /// {@return whether the batch is full}
     public boolean isFull() {
-        return count == BATCH_MAX;
+        return count == BATCH_MAX || arguments > KEPT_ARGUMENTS_MAX;
+    }
+
+    /// Makes room for the arguments of a long request.
+    ///
+    /// @return false when the Java heap has none
+    boolean reserve(int more) {
+        long all = (long) arguments + more;
+        if (all > address.length) {
+            if (more > HeapBudget.argumentsMax()
+                    || !HeapBudget.hasRoom(all * (Long.BYTES + Integer.BYTES))) {
+                return false;
+            }
+            address = Arrays.copyOf(address, (int) all);
+            bytes = Arrays.copyOf(bytes, (int) all);
+        }
+        return true;
     }
 
     void addArgument(long argumentAddress, int argumentBytes) {

@@ -11,6 +11,9 @@ import java.nio.charset.Charset;
 /// All fixed texts are constants here, so that a reader can compare them with a real server's in one place. The methods below
 /// create the texts that have a variable part.
 public final class RespError {
+    /// An error is copied several times in the Java heap, so it quotes no more of an argument than this.
+    private static final int QUOTED_BYTES_MAX = 64 * 1024;
+
     public static final RespError WRONG_TYPE =
             of("WRONGTYPE Operation against a key holding the wrong kind of value");
     public static final RespError SYNTAX = of("ERR syntax error");
@@ -274,7 +277,8 @@ public final class RespError {
     /// {@return up to `bytesMax` bytes from a client, one per char. They end at the first zero byte, as when C prints them}
     public static String quoted(byte[] bytes, int bytesMax) {
         int length = 0;
-        while (length < Math.min(bytes.length, bytesMax) && bytes[length] != 0) {
+        while (length < Math.min(bytes.length, Math.min(bytesMax, QUOTED_BYTES_MAX))
+                && bytes[length] != 0) {
             length++;
         }
         return new String(bytes, 0, length, ISO_8859_1);

@@ -40,6 +40,7 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.health.HttpPort;
 import dev.dunlin.node.health.NodeHealth;
 import dev.dunlin.node.health.Readiness;
+import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.Duties;
@@ -121,6 +122,7 @@ public final class Node implements AutoCloseable, NodeServices {
     private final Network network;
     private final Keyspace keyspace;
     private final KeyspaceStats stats = new KeyspaceStats();
+    private final HeapAccount heap = HeapAccount.ofNode();
     private final Observation observation;
     private final CommandTable commands = new CommandTable(Families.all());
     private final PubSub pubSub;
@@ -179,7 +181,7 @@ public final class Node implements AutoCloseable, NodeServices {
         undo.add(this::endThreads);
         clustered = settings.get(Directives.CLUSTER_ENABLED);
         var random = new SecureRandom();
-        observation = new Observation(transport.label(), loop.nowMs(), random);
+        observation = new Observation(transport.label(), loop.nowMs(), random, heap);
         keyspace =
                 new Keyspace(
                         allocator(),
@@ -189,14 +191,18 @@ public final class Node implements AutoCloseable, NodeServices {
                         random.nextLong());
         undo.add(keyspace::close);
         keyspace.access().time(loop.nowMs());
-        pubSub = new PubSub(loop::submit, PooledByteBufAllocator.DEFAULT);
-        tracking = new Tracking(loop::submit);
+        pubSub =
+                new PubSub(
+                        loop::submit,
+                        PooledByteBufAllocator.DEFAULT,
+                        BufferShares.ofProcess().clientBytes() / 2);
+        tracking = new Tracking(loop::submit, heap);
         tracking.keysMax(settings.get(Directives.TRACKING_TABLE_MAX_KEYS));
         settings.onChange(
                 () -> tracking.keysMax(settings.get(Directives.TRACKING_TABLE_MAX_KEYS)),
                 Directives.TRACKING_TABLE_MAX_KEYS);
         context = CommandContext.create(keyspace, this);
-        clients = new ClientRegistry(this::clientGone);
+        clients = new ClientRegistry(this::clientGone, heap);
         clients.onCertified(context.access()::logInCertified);
         new SecretFiles(loop, settings, background).start(context.access().sources());
         network =
@@ -276,7 +282,8 @@ public final class Node implements AutoCloseable, NodeServices {
                         settings,
                         BufferShares.ofProcess().clientBytes(),
                         stats,
-                        loop::nowMs);
+                        loop::nowMs,
+                        heap);
         memoryLimit =
                 new MemoryLimit(
                         loop,
@@ -599,6 +606,11 @@ public final class Node implements AutoCloseable, NodeServices {
         if (blocked != null) {
             blocked.cancel();
         }
+    }
+
+    @Override
+    public HeapAccount heap() {
+        return heap;
     }
 
     @Override

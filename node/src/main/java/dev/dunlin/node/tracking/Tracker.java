@@ -2,6 +2,7 @@
 package dev.dunlin.node.tracking;
 
 import dev.dunlin.clusterbus.model.Bytes;
+import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,23 @@ public final class Tracker {
             boolean optOut,
             boolean noLoop) {}
 
+    /// Stands for a tracker in the table of keys. The table may outlive the client, and must not keep its connection in memory.
+    static final class Reader {
+        private @Nullable Tracker tracker;
+
+        /// {@return null when it has stopped}
+        @Nullable Tracker tracker() {
+            return tracker;
+        }
+    }
+
+    /// About what a prefix, and a key that waits to be sent, take of the Java heap besides their bytes.
+    public static final int PREFIX_BYTES = 400;
+
+    private static final int KEY_BYTES = 64;
+
+    private final Reader reader = new Reader();
+    private final HeapAccount heap;
     private final Outlet client;
     private final Options options;
 
@@ -48,12 +66,19 @@ public final class Tracker {
     private boolean chosen;
 
     private boolean redirectIsGone;
-    private boolean stopped;
 
-    /// Keys that have changed in this turn; null stands for all keys.
-    private final List<List<Bytes>> waiting = new ArrayList<>(1);
+    /// Keys that have changed in this turn; an empty list stands for all keys.
+    private List<List<Bytes>> waiting = new ArrayList<>(1);
 
-    public Tracker(Outlet client, Options options) {
+    /// What is charged for them.
+    private long waitingBytes;
+
+    /// Whether there was no room for them, so that the client is told to drop all keys.
+    private boolean overflowed;
+
+    /// @param heap the client's account, to which its prefixes and waiting messages are charged
+    public Tracker(Outlet client, Options options, HeapAccount heap) {
+        this.heap = heap;
         this.client = client;
         this.options = options;
     }
@@ -85,21 +110,57 @@ public final class Tracker {
         return !options.broadcast && !(options.optIn && !chosen) && !(options.optOut && chosen);
     }
 
-    boolean isStopped() {
-        return stopped;
+    Reader reader() {
+        return reader;
+    }
+
+    void start() {
+        reader.tracker = this;
+        heap.charge(heapBytes(options.prefixes, PREFIX_BYTES));
     }
 
     void stop() {
-        stopped = true;
-        waiting.clear();
+        reader.tracker = null;
+        heap.release(heapBytes(options.prefixes, PREFIX_BYTES));
+        var _ = takeWaiting();
+    }
+
+    private static long heapBytes(List<Bytes> names, int bytesOfEach) {
+        long bytes = 0;
+        for (Bytes name : names) {
+            bytes += bytesOfEach + name.length();
+        }
+        return bytes;
     }
 
     /// {@return whether it is the first message that waits}
     ///
     /// @param keys an empty list for all keys
     boolean add(List<Bytes> keys) {
-        waiting.add(keys);
-        return waiting.size() == 1;
+        if (overflowed) {
+            return false;
+        }
+        boolean first = waiting.isEmpty();
+        long bytes = KEY_BYTES + heapBytes(keys, KEY_BYTES);
+        if (heap.hasRoom(bytes)) {
+            heap.charge(bytes);
+            waitingBytes += bytes;
+            waiting.add(keys);
+        } else {
+            var _ = takeWaiting();
+            waiting.add(List.of());
+            overflowed = true;
+        }
+        return first;
+    }
+
+    private List<List<Bytes>> takeWaiting() {
+        List<List<Bytes>> messages = waiting;
+        waiting = new ArrayList<>(1);
+        heap.release(waitingBytes);
+        waitingBytes = 0;
+        overflowed = false;
+        return messages;
     }
 
     /// Writes what the client's own command has changed right after the reply to that command.
@@ -109,14 +170,12 @@ public final class Tracker {
         if (waiting.isEmpty() || options.redirect != null) {
             return false;
         }
-        waiting.forEach(keys -> write(reply, keys, false));
-        waiting.clear();
+        takeWaiting().forEach(keys -> write(reply, keys, false));
         return true;
     }
 
     void sendWaiting() {
-        List<List<Bytes>> messages = List.copyOf(waiting);
-        waiting.clear();
+        List<List<Bytes>> messages = takeWaiting();
         Outlet redirect = options.redirect;
         if (redirect != null && redirect.isGone()) {
             redirectIsGone = true;

@@ -2,6 +2,7 @@
 package dev.dunlin.node.tracking;
 
 import dev.dunlin.clusterbus.model.Bytes;
+import dev.dunlin.node.heap.HeapAccount;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -23,30 +25,41 @@ import org.jspecify.annotations.Nullable;
 /// broadcast   which clients want to know of all keys with some beginning; nothing is remembered about keys
 /// ```
 ///
-/// The table of keys has a limit. Beyond it the oldest key is forgotten, and its clients are told that it has changed.
+/// The table of keys is limited by `tracking-table-max-keys` and by its share of the Java heap. Beyond that the oldest key is forgotten, and its
+/// clients are told that it has changed. When there is no room for the keys that one batch has changed, a client is told to drop all keys.
 ///
 /// Thread: owned by the node's loop.
 public final class Tracking {
     /// About what a key costs on the Java heap besides its name, and what each client costs that has read it.
     private static final int KEY_BYTES = 200;
 
-    private static final int ITEM_BYTES = 8;
+    private static final int ITEM_BYTES = 24;
 
-    private static final int HEAP_SHARE = 16;
+    /// Same, for a changed key of a broadcast.
+    private static final int CHANGE_BYTES = 100;
+
     private static final Comparator<Bytes> BY_BYTES =
             (one, other) -> Arrays.compareUnsigned(one.array(), other.array());
 
     private final Executor afterBatch;
-    private final long heapBytesMax;
+
+    /// For `readers`.
+    private final HeapAccount heap;
+
+    /// For the changed keys of all broadcasts.
+    private final HeapAccount changesHeap;
 
     /// The oldest key first.
-    private final Map<Bytes, List<Tracker>> readers = new LinkedHashMap<>();
+    private Map<Bytes, List<Tracker.Reader>> readers = new LinkedHashMap<>();
 
-    private final Map<Bytes, Broadcast> broadcasts = new TreeMap<>(BY_BYTES);
+    private final NavigableMap<Bytes, Broadcast> broadcasts = new TreeMap<>(BY_BYTES);
+
+    /// Those with changes in this turn.
+    private final Map<Bytes, Broadcast> changedBroadcasts = new TreeMap<>(BY_BYTES);
+
     private final Set<Tracker> trackers = new HashSet<>();
-    private final List<Tracker> waiting = new ArrayList<>();
+    private final Set<Tracker> waiting = new LinkedHashSet<>();
     private boolean scheduled;
-    private long heapBytes;
 
     /// How many clients have read the keys, counted for each key.
     private long items;
@@ -54,15 +67,22 @@ public final class Tracking {
     private long keysMax = Long.MAX_VALUE;
 
     /// Clients with an interest in the same beginning, and the keys that have changed in this turn with the client that has changed them.
-    private record Broadcast(Set<Tracker> members, Map<Bytes, Author> changed) {}
+    private static final class Broadcast {
+        final Set<Tracker> members = new LinkedHashSet<>();
+        final Map<Bytes, Author> changed = new TreeMap<>(BY_BYTES);
+
+        /// Whether `changed` is incomplete for lack of memory.
+        boolean overflowed;
+    }
 
     /// @param tracker null when the client does not use tracking, or no client has changed the key
     private record Author(@Nullable Tracker tracker) {}
 
     /// @param afterBatch runs a task on the loop when the running batch of commands has ended
-    public Tracking(Executor afterBatch) {
+    public Tracking(Executor afterBatch, HeapAccount node) {
         this.afterBatch = afterBatch;
-        this.heapBytesMax = Runtime.getRuntime().maxMemory() / HEAP_SHARE;
+        this.heap = node.open();
+        this.changesHeap = node.open();
     }
 
     /// Sets `tracking-table-max-keys`; 0 for no limit but that of the heap.
@@ -93,19 +113,16 @@ public final class Tracking {
 
     public void start(Tracker tracker) {
         trackers.add(tracker);
+        tracker.start();
         for (Bytes prefix : tracker.options().prefixes()) {
-            broadcasts
-                    .computeIfAbsent(
-                            prefix,
-                            _ -> new Broadcast(new LinkedHashSet<>(), new TreeMap<>(BY_BYTES)))
-                    .members
-                    .add(tracker);
+            broadcasts.computeIfAbsent(prefix, _ -> new Broadcast()).members.add(tracker);
         }
     }
 
     /// Keys that the client has read are forgotten when they change next.
     public void stop(Tracker tracker) {
         trackers.remove(tracker);
+        waiting.remove(tracker);
         tracker.stop();
         for (Bytes prefix : tracker.options().prefixes()) {
             Broadcast broadcast = broadcasts.get(prefix);
@@ -122,26 +139,31 @@ public final class Tracking {
     }
 
     private void forgetAll() {
-        readers.clear();
-        heapBytes = 0;
+        if (!readers.isEmpty()) {
+            // A cleared map would keep its table.
+            readers = new LinkedHashMap<>();
+        }
+        heap.release(heap.bytes());
         items = 0;
     }
 
     /// Called when a client has read a key.
     public void read(Tracker tracker, byte[] key) {
         var name = Bytes.wrap(key);
-        List<Tracker> known = readers.get(name);
+        List<Tracker.Reader> known = readers.get(name);
         if (known == null) {
             known = new ArrayList<>(1);
             readers.put(name, known);
-            heapBytes += KEY_BYTES + key.length;
+            heap.charge(KEY_BYTES + key.length);
         }
-        if (!known.contains(tracker)) {
-            known.add(tracker);
-            items++;
-            heapBytes += ITEM_BYTES;
+        if (!known.contains(tracker.reader())) {
+            int before = known.size();
+            known.removeIf(reader -> reader.tracker() == null);
+            known.add(tracker.reader());
+            items += known.size() - before;
+            heap.charge((long) ITEM_BYTES * (known.size() - before));
         }
-        while (readers.size() > keysMax || heapBytes > heapBytesMax) {
+        while (readers.size() > keysMax || heap.shouldShrink()) {
             Bytes oldest = readers.keySet().iterator().next();
             tellReaders(oldest, null);
         }
@@ -154,12 +176,33 @@ public final class Tracking {
     public void changed(byte[] key, @Nullable Tracker author, boolean inScript) {
         Bytes name = Bytes.wrap(key);
         tellReaders(name, author);
-        for (Map.Entry<Bytes, Broadcast> entry : broadcasts.entrySet()) {
-            if (startsWith(name, entry.getKey())) {
-                entry.getValue().changed.put(name, new Author(inScript ? null : author));
-                schedule();
+        // Each prefix of the key sorts at or before it, so the search goes backwards through ever
+        // shorter beginnings.
+        Map.Entry<Bytes, Broadcast> entry = broadcasts.floorEntry(name);
+        while (entry != null) {
+            Bytes prefix = entry.getKey();
+            int common = Arrays.mismatch(key, prefix.array());
+            if (common < 0 || common == prefix.length()) {
+                note(prefix, entry.getValue(), name, new Author(inScript ? null : author));
+                entry = broadcasts.lowerEntry(prefix);
+            } else {
+                entry = broadcasts.floorEntry(Bytes.wrap(Arrays.copyOf(key, common)));
             }
         }
+    }
+
+    private void note(Bytes prefix, Broadcast broadcast, Bytes key, Author author) {
+        broadcast.overflowed |= changesHeap.shouldShrink();
+        if (!broadcast.overflowed && broadcast.changed.put(key, author) == null) {
+            changesHeap.charge(CHANGE_BYTES + key.length());
+        }
+        changedBroadcasts.put(prefix, broadcast);
+        schedule();
+    }
+
+    /// Tells a client to drop all keys, because one that it has read cannot be remembered.
+    public void invalidateAll(Tracker tracker) {
+        add(tracker, List.of());
     }
 
     /// Called when a key has changed without a command, or is gone.
@@ -168,23 +211,17 @@ public final class Tracking {
     }
 
     private void tellReaders(Bytes key, @Nullable Tracker author) {
-        List<Tracker> known = readers.remove(key);
+        List<Tracker.Reader> known = readers.remove(key);
         if (known != null) {
-            heapBytes -= KEY_BYTES + key.length() + (long) ITEM_BYTES * known.size();
+            heap.release(KEY_BYTES + key.length() + (long) ITEM_BYTES * known.size());
             items -= known.size();
-            for (Tracker tracker : known) {
-                boolean own = tracker == author && tracker.options().noLoop();
-                if (!tracker.isStopped() && !own) {
+            for (Tracker.Reader reader : known) {
+                Tracker tracker = reader.tracker();
+                if (tracker != null && !(tracker == author && tracker.options().noLoop())) {
                     add(tracker, List.of(key));
                 }
             }
         }
-    }
-
-    private static boolean startsWith(Bytes key, Bytes prefix) {
-        return key.length() >= prefix.length()
-                && Arrays.equals(
-                        key.array(), 0, prefix.length(), prefix.array(), 0, prefix.length());
     }
 
     /// Called when all keys are gone.
@@ -218,26 +255,32 @@ public final class Tracking {
 
     private void send() {
         scheduled = false;
-        for (Broadcast broadcast : broadcasts.values()) {
-            if (!broadcast.changed.isEmpty()) {
-                broadcast.members.forEach(member -> addChanges(member, broadcast.changed));
-                broadcast.changed.clear();
-            }
+        // From here on the keys are charged to each client in turn.
+        changesHeap.release(changesHeap.bytes());
+        for (Broadcast broadcast : changedBroadcasts.values()) {
+            List.copyOf(broadcast.members).forEach(member -> addChanges(member, broadcast));
+            broadcast.changed.clear();
+            broadcast.overflowed = false;
         }
+        changedBroadcasts.clear();
         List<Tracker> all = List.copyOf(waiting);
         waiting.clear();
         all.forEach(Tracker::sendWaiting);
     }
 
-    private void addChanges(Tracker member, Map<Bytes, Author> changed) {
+    private void addChanges(Tracker member, Broadcast broadcast) {
         List<Bytes> keys = new ArrayList<>();
-        changed.forEach((key, author) -> {
-            if (!(member.options().noLoop() && author.tracker == member)) {
-                keys.add(key);
-            }
-        });
-        if (!keys.isEmpty() && member.add(keys)) {
-            waiting.add(member);
+        if (!broadcast.overflowed) {
+            broadcast.changed.forEach((key, author) -> {
+                if (!(member.options().noLoop() && author.tracker == member)) {
+                    keys.add(key);
+                }
+            });
+        }
+        if (broadcast.overflowed || !keys.isEmpty()) {
+            var _ = member.add(keys);
+            // At once, so that the lists of many members do not exist at the same time.
+            member.sendWaiting();
         }
     }
 }

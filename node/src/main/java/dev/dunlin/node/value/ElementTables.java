@@ -121,7 +121,7 @@ final class ElementTables {
     /// @param wanted not more than there are
     void forEachRandom(int root, int wanted, RandomGenerator random, IntConsumer to) {
         int size = index.size(root);
-        if (wanted < size / DRAW_COST) {
+        if (wanted < size / DRAW_COST && RandomSample.mayDraw(wanted)) {
             Set<Integer> seen = new HashSet<>();
             while (seen.size() < wanted) {
                 int element = index.random(root, random);

@@ -9,11 +9,18 @@ import dev.dunlin.node.offheap.Memory;
 /// A pattern with `*`, `?`, `[a-z]`, `[^a]` and `\`, matched exactly as in Redis, including its odd cases.
 ///
 /// An unclosed class ends with the pattern. Ranges may be written backwards. `*` alone does not match an empty text. A backslash
-/// at the end stands for itself. Matching fails when more than 1,000 stars are nested.
+/// at the end stands for itself. Matching fails when more than 1,000 stars are nested, and when a long
+/// pattern has been compared with each byte of the text more than 1,000 times.
 ///
 /// Thread: a matcher belongs to one thread.
 public final class Glob {
     private static final int NESTING_MAX = 1000;
+
+    /// Without a limit, a pattern and a text of a megabyte each take hours.
+    private static final int STEPS_FOR_EACH_BYTE = 1000;
+
+    /// How many more bytes of the pattern may be read for the current text.
+    private long stepsLeft;
 
     private final byte[] pattern;
     private final boolean matchesAll;
@@ -51,6 +58,7 @@ public final class Glob {
     /// {@return whether the pattern matches all of these bytes}
     public boolean matches(long address, int bytes) {
         hopeless = false;
+        stepsLeft = (long) STEPS_FOR_EACH_BYTE * bytes + 2L * pattern.length;
         return matches(0, address, address + bytes, 0);
     }
 
@@ -61,6 +69,7 @@ public final class Glob {
         int p = from;
         long at = text;
         while (p < pattern.length && at < end) {
+            stepsLeft--;
             switch (pattern[p]) {
                 case '*' -> {
                     return matchesStar(p, at, end, nesting);
@@ -97,6 +106,7 @@ public final class Glob {
     private boolean matchesStar(int star, long text, long end, int nesting) {
         int p = star;
         while (p + 1 < pattern.length && pattern[p + 1] == '*') {
+            stepsLeft--;
             p++;
         }
         if (p + 1 == pattern.length) {
@@ -106,7 +116,7 @@ public final class Glob {
             if (matches(p + 1, at, end, nesting + 1)) {
                 return true;
             }
-            if (hopeless) {
+            if (hopeless || stepsLeft < 0) {
                 return false;
             }
         }
@@ -123,6 +133,7 @@ public final class Glob {
         }
         boolean match = false;
         while (true) {
+            stepsLeft--;
             if (p >= pattern.length) {
                 p = pattern.length - 1;
                 break;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value;
 
+import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.TimedHash;
 import dev.dunlin.node.keyspace.ValueKind;
@@ -444,13 +445,15 @@ public final class HashValue extends OpenValue<HashValue> {
         } else {
             int root = root();
             int heap = heap();
-            for (int i = 0; i < fieldsMax; i++) {
+            long copiedBytes = 0;
+            for (int i = 0; i < fieldsMax && copiedBytes < HeapBudget.UNCHECKED_BYTES; i++) {
                 int pair = times.first(heap);
                 if (pair == Allocator.NULL || timeOf(pair) >= nowMs) {
                     break;
                 }
                 showEntry(pair);
                 gone.accept(shownField());
+                copiedBytes += fieldBytes;
                 removeFromTable(root, pair, index.hash(fieldAddress, fieldBytes));
             }
         }

@@ -418,7 +418,8 @@ public final class SetValue extends OpenValue<SetValue> {
     /// Removes `wanted` random members, and shows each of them first.
     ///
     /// @param wanted less than [#count]
-    public void pop(int wanted, RandomGenerator random, MemberVisitor to) {
+    /// @param check gets the length of the longest member of a large set before any is removed, and may throw
+    public void pop(int wanted, RandomGenerator random, IntConsumer check, MemberVisitor to) {
         beforeChange();
         var sample = new RandomSample(count(), wanted, random);
         long value = value();
@@ -432,7 +433,7 @@ public final class SetValue extends OpenValue<SetValue> {
                 Pack.retain(value, at -> !sample.takesNext() || showTo(to, showPacked(value, at)));
                 resize(Pack.bytes(value));
             }
-            default -> popElements(wanted, random, to);
+            default -> popElements(wanted, random, check, to);
         }
     }
 
@@ -442,10 +443,12 @@ public final class SetValue extends OpenValue<SetValue> {
         return false;
     }
 
-    private void popElements(int wanted, RandomGenerator random, MemberVisitor to) {
+    private void popElements(
+            int wanted, RandomGenerator random, IntConsumer check, MemberVisitor to) {
         int[] chosen = new int[wanted];
         int[] count = {0};
         tables.forEachRandom(root(), wanted, random, there -> chosen[count[0]++] = there);
+        check.accept(Arrays.stream(chosen).map(there -> showEntry(there).bytes()).max().orElse(0));
         for (int there : chosen) {
             to.visit(showEntry(there));
             removeElement(there, shown.hash());

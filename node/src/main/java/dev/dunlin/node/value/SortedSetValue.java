@@ -368,7 +368,7 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     /// @param wanted less than [#count]
     public void forEachRandom(int wanted, RandomGenerator random, ElementVisitor to) {
         int count = count();
-        if (!isPacked() && wanted < count / 3) {
+        if (!isPacked() && wanted < count / 3 && RandomSample.mayDraw(wanted)) {
             Set<Integer> shown = new HashSet<>();
             while (shown.size() < wanted) {
                 int rank = random.nextInt(count);

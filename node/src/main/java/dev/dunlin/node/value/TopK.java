@@ -101,6 +101,11 @@ public final class TopK extends SketchValue {
         return Memory.getInt(leader(leader) + COUNT) & U32;
     }
 
+    /// {@return how many bytes the names of all leaders take, with their lengths}
+    public int nameBytes() {
+        return bytes() - names();
+    }
+
     /// {@return offset of the first name}
     private int names() {
         return (int) (leader(k()) - value());

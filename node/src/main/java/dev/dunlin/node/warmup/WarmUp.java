@@ -4,6 +4,7 @@ package dev.dunlin.node.warmup;
 import dev.dunlin.node.config.ConfigException;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.heap.HeapBudget;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,7 @@ public final class WarmUp {
             LOG.warn("not warmed up, so the first seconds are slow reason=\"{}\"", e.toString());
         }
         // Otherwise the first clients wait while all that the start has left is copied.
-        System.gc();
+        HeapBudget.collectGarbage();
     }
 
     /// {@return how many rounds there were}

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.Timer;
@@ -56,15 +57,17 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     ByteBufAllocator replyMemory = PooledByteBufAllocator.DEFAULT;
     public long nowMs = START_MS;
 
-    private final Tracking tracking = new Tracking(Runnable::run);
+    private final HeapAccount heap = HeapAccount.ofNode();
+    private final Tracking tracking = new Tracking(Runnable::run, heap);
     private final CommandTable table = new CommandTable(Families.all());
     private final KeyspaceStats stats = new KeyspaceStats();
     private final Settings settings = new Settings();
-    private final Observation observation = new Observation("none", nowMs, new Random(1));
+    private final Observation observation = new Observation("none", nowMs, new Random(1), heap);
     private final boolean cluster;
     private final List<Client> clients = new ArrayList<>();
     private final Queue<Runnable> afterBatch = new ArrayDeque<>();
-    private final PubSub pubSub = new PubSub(afterBatch::add, PooledByteBufAllocator.DEFAULT);
+    private final PubSub pubSub =
+            new PubSub(afterBatch::add, PooledByteBufAllocator.DEFAULT, 1 << 28);
 
     public CommandHarness(boolean cluster) {
         this(cluster, new DebugAllocator(SlabAllocator.create()), true);
@@ -121,6 +124,11 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     }
 
     @Override
+    public HeapAccount heap() {
+        return heap;
+    }
+
+    @Override
     public long clockMs() {
         return nowMs;
     }
@@ -151,7 +159,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     }
 
     public Client client() {
-        var client = new Client(clients.size() + 1, ClientLink.NONE, nowMs, true);
+        var client = new Client(clients.size() + 1, ClientLink.NONE, nowMs, true, heap.open());
         clients.add(client);
         return client;
     }

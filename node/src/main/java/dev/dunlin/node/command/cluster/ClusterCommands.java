@@ -27,6 +27,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.Flag;
 import dev.dunlin.node.command.Handler;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.command.Reach;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.KeySlot;
@@ -238,6 +239,7 @@ public final class ClusterCommands {
         int slot = (int) slotNumber;
         Database database = ctx.database();
         int wanted = (int) Math.min(max, database.slotSize(slot));
+        HeapRoom.require((long) Integer.BYTES * wanted);
         int[] refs = new int[wanted];
         int[] count = new int[1];
         long cursor = 0;

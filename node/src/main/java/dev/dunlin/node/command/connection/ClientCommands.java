@@ -28,6 +28,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: handlers run on the node's loop and never block.
 public final class ClientCommands {
+    /// Names are repeated in CLIENT LIST, SLOWLOG, ACL LOG and the log.
+    private static final int NAME_BYTES_MAX = 4096;
+
+    private static final RespError NAME_TOO_LONG =
+            RespError.of(
+                    "ERR the name of a client or library may have at most "
+                            + NAME_BYTES_MAX
+                            + " bytes");
+
     static final String CLIENT = "CLIENT";
 
     private static final RespError BAD_TIMEOUT =
@@ -87,6 +96,7 @@ public final class ClientCommands {
 
     /// {@return the argument as text, or null when CLIENT LIST could not show it as one word}
     private static @Nullable String printable(Args args, int argument) {
+        CommandException.check(args.bytes(argument) <= NAME_BYTES_MAX, NAME_TOO_LONG);
         String text = new String(args.copy(argument), ISO_8859_1);
         return text.chars().allMatch(c -> c >= '!' && c <= '~') ? text : null;
     }

@@ -7,7 +7,11 @@ import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.ClientLine;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.resp.ReplyWriter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /// CLIENT LIST and CLIENT INFO: a line of `field=value` for each connection, with the fields of Redis 7.2 in their order.
 ///
@@ -16,11 +20,19 @@ public final class ClientListCommand {
     private ClientListCommand() {}
 
     static void list(CommandContext ctx, Args args, ReplyWriter reply) {
-        var text = new StringBuilder();
+        List<byte[]> lines = new ArrayList<>();
+        var room = new HeapRoom();
+        long bytes = 0;
         for (Client client : ClientFilter.parse(ctx, args, true).selected()) {
-            ClientLine.append(text, client, ctx.clockMs());
+            var line = new StringBuilder();
+            ClientLine.append(line, client, ctx.clockMs());
+            lines.add(room.keep(line.toString().getBytes(UTF_8)));
+            bytes += lines.getLast().length;
         }
-        reply.verbatim("txt", text.toString().getBytes(UTF_8));
+        HeapRoom.require(bytes);
+        ByteBuffer text = ByteBuffer.allocate(Math.toIntExact(bytes));
+        lines.forEach(text::put);
+        reply.verbatim("txt", text.array());
     }
 
     static void info(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -6,6 +6,7 @@ import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.tracking.Tracker;
@@ -45,6 +46,18 @@ final class ClientTrackingCommands {
             RespError.of(
                     "ERR You can't switch OPTIN/OPTOUT mode before disabling tracking for this client,"
                             + " and then re-enabling it with a different mode.");
+
+    /// Each new prefix is compared with all others of its client.
+    private static final int PREFIXES_MAX = 4096;
+
+    private static final int PREFIX_BYTES_MAX = 64 * 1024;
+    private static final RespError TOO_MANY_PREFIXES =
+            RespError.of(
+                    "ERR a client may track at most "
+                            + PREFIXES_MAX
+                            + " prefixes of at most "
+                            + PREFIX_BYTES_MAX
+                            + " bytes each; use shorter prefixes");
 
     private @Nullable Client redirect;
     private boolean bcast;
@@ -137,6 +150,11 @@ final class ClientTrackingCommands {
     }
 
     private void start(CommandContext ctx, Client client) {
+        HeapRoom.requireKept(
+                client,
+                prefixes.stream()
+                        .mapToLong(prefix -> Tracker.PREFIX_BYTES + prefix.length())
+                        .sum());
         Tracker old = client.tracker();
         if (old != null) {
             for (Bytes prefix : old.options().prefixes()) {
@@ -158,7 +176,8 @@ final class ClientTrackingCommands {
                                 List.copyOf(prefixes),
                                 optIn,
                                 optOut,
-                                noLoop));
+                                noLoop),
+                        client.heap());
         client.tracker(tracker);
         ctx.services().tracking().start(tracker);
     }
@@ -175,6 +194,7 @@ final class ClientTrackingCommands {
                     throw new CommandException(NO_REDIRECT_TARGET);
                 }
             } else if (more && args.is(i, "prefix")) {
+                CommandException.check(args.bytes(i + 1) <= PREFIX_BYTES_MAX, TOO_MANY_PREFIXES);
                 prefixes.add(Bytes.wrap(args.copy(++i)));
             } else if (args.is(i, "bcast")) {
                 bcast = true;
@@ -214,6 +234,7 @@ final class ClientTrackingCommands {
 
     /// A client would hear twice of a key that has two of its beginnings.
     private void checkPrefixes(List<Bytes> old) {
+        CommandException.check(old.size() + prefixes.size() <= PREFIXES_MAX, TOO_MANY_PREFIXES);
         for (int i = 0; i < prefixes.size(); i++) {
             for (Bytes other : old) {
                 checkPrefixes(prefixes.get(i), other, "an existing prefix");

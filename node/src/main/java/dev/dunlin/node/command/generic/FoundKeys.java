@@ -2,6 +2,7 @@
 package dev.dunlin.node.command.generic;
 
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.command.ScanOptions;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -16,6 +17,7 @@ final class FoundKeys implements IntConsumer {
     @Override
     public void accept(int ref) {
         if (count == refs.length) {
+            HeapRoom.require(2L * count * Integer.BYTES);
             refs = Arrays.copyOf(refs, count * 2);
         }
         refs[count++] = ref;

@@ -13,6 +13,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.command.KeySpec;
+import dev.dunlin.node.command.WorkLimit;
 import dev.dunlin.node.config.ProcessDirectives;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
@@ -95,6 +96,7 @@ public final class SortCommands {
                             ? SortOrder.sort(elements, request, lookup, locale, room)
                             : unsorted(elements, isSet, request);
             List<byte[]> window = request.window(sorted);
+            WorkLimit.requireSteps(ctx, (double) window.size() * request.gets().size());
             if (request.stores()) {
                 store(ctx, args, request, results(window, request, lookup, room), reply);
             } else {

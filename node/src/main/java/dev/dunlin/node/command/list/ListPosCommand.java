@@ -4,6 +4,7 @@ package dev.dunlin.node.command.list;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.ListValue;
@@ -105,6 +106,8 @@ final class ListPosCommand {
         for (long i = 0; there && i < options.comparisons && matches < options.matchesMax(); i++) {
             if (list.isWanted() && skip-- <= 0) {
                 if (matches == found.length) {
+                    // Also for the last copy.
+                    HeapRoom.require(4L * matches * Long.BYTES);
                     found = Arrays.copyOf(found, matches * 2);
                 }
                 found[matches++] = left ? i : count - 1 - i;

@@ -24,6 +24,7 @@ import dev.dunlin.node.command.HelpText;
 import dev.dunlin.node.command.KeySpec;
 import dev.dunlin.node.command.NativeCopy;
 import dev.dunlin.node.command.Reach;
+import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.pubsub.Subscriber;
@@ -39,7 +40,7 @@ import java.util.List;
 public final class PubSubCommands {
     /// A message for other nodes is on the Java heap for a moment, which must not fill up.
     private static final long BUS_BYTES_MAX =
-            Math.min(BusCodec.PUBLISH_MESSAGE_BYTES_MAX, Runtime.getRuntime().maxMemory() / 8);
+            Math.min(BusCodec.PUBLISH_MESSAGE_BYTES_MAX, HeapBudget.queueBytesMax());
 
     private static final RespError TOO_LONG_FOR_BUS =
             RespError.of(
@@ -88,7 +89,7 @@ public final class PubSubCommands {
         return (ctx, args, reply) -> {
             PubSub pubSub = ctx.services().pubSub();
             Subscriber subscriber = ctx.client().subscriber();
-            requireRoom(pubSub, args);
+            requireRoom(ctx, args);
             writeWaiting(ctx, subscriber, reply);
             for (int i = 1; i < args.count(); i++) {
                 pubSub.subscribe(subscriber, kind, Bytes.wrap(args.copy(i)), args.slot(i));
@@ -101,15 +102,15 @@ public final class PubSubCommands {
         };
     }
 
-    private static void requireRoom(PubSub pubSub, Args args) {
+    private static void requireRoom(CommandContext ctx, Args args) {
         long bytes = 0;
         for (int i = 1; i < args.count(); i++) {
             if (args.bytes(i) > PubSub.NAME_BYTES_MAX) {
                 throw new CommandException(NAME_TOO_LONG);
             }
-            bytes += args.bytes(i);
+            bytes += Subscriber.SUBSCRIPTION_BYTES + args.bytes(i);
         }
-        if (!pubSub.hasRoom(args.count() - 1, bytes)) {
+        if (!ctx.client().heap().hasRoom(bytes)) {
             throw new CommandException(NO_ROOM);
         }
     }
@@ -118,12 +119,10 @@ public final class PubSubCommands {
         return (ctx, args, reply) -> {
             Subscriber subscriber = ctx.client().subscriber();
             writeWaiting(ctx, subscriber, reply);
-            List<Bytes> names = new ArrayList<>(subscriber.names(kind));
-            if (args.count() > 1) {
-                names.clear();
-                for (int i = 1; i < args.count(); i++) {
-                    names.add(Bytes.wrap(args.copy(i)));
-                }
+            List<Bytes> names =
+                    new ArrayList<>(args.count() > 1 ? List.of() : subscriber.names(kind));
+            for (int i = 1; i < args.count(); i++) {
+                names.add(Bytes.wrap(args.copy(i)));
             }
             for (Bytes name : names) {
                 ctx.services().pubSub().unsubscribe(subscriber, kind, name);
@@ -149,6 +148,7 @@ public final class PubSubCommands {
             if (member != null) {
                 publishToOthers(member, kind, args);
             } else {
+                ctx.runner().requireRoomForMessage();
                 ctx.effects().message();
             }
             reply.integer(

@@ -9,6 +9,7 @@ import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
+import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.DoubleText;
 import dev.dunlin.node.value.HashValue;
 import dev.dunlin.node.value.ListValue;
@@ -29,6 +30,7 @@ import java.util.HexFormat;
 ///
 /// Thread: owned by the node's loop; one object per command.
 public final class DataSetDigest {
+    private static final int SLICE_BYTES = 64 * 1024;
     private static final int BYTES = 20;
     private static final int TYPE_STRING = 0;
     private static final int TYPE_SET = 2;
@@ -70,7 +72,7 @@ public final class DataSetDigest {
     private byte[] ofKey(int ref) {
         long entry = keyspace.allocator().address(ref);
         byte[] digest = new byte[BYTES];
-        mix(digest, CommandContext.copy(Entry.key(entry), Entry.keyBytes(entry)));
+        mix(digest, new Native(Entry.key(entry), Entry.keyBytes(entry)));
         addValue(digest, ref);
         return digest;
     }
@@ -88,21 +90,15 @@ public final class DataSetDigest {
         long entry = keyspace.allocator().address(ref);
         if (ValueKind.isString(Entry.kind(entry))) {
             mix(digest, number(TYPE_STRING));
-            mix(digest, CommandContext.copy(Entry.value(entry), Entry.valueBytes(entry)));
+            mix(digest, new Native(Entry.value(entry), Entry.valueBytes(entry)));
         } else if (ValueKind.isHash(Entry.kind(entry))) {
             mix(digest, number(TYPE_HASH));
             values.hashes()
                     .open(ref)
                     .forEach(entryPair -> {
                         byte[] pair = new byte[BYTES];
-                        mix(
-                                pair,
-                                CommandContext.copy(
-                                        entryPair.fieldAddress(), entryPair.fieldBytes()));
-                        mix(
-                                pair,
-                                CommandContext.copy(
-                                        entryPair.valueAddress(), entryPair.valueBytes()));
+                        mix(pair, new Native(entryPair.fieldAddress(), entryPair.fieldBytes()));
+                        mix(pair, new Native(entryPair.valueAddress(), entryPair.valueBytes()));
                         if (entryPair.timeMs() != HashValue.NO_TIME) {
                             xor(pair, FIELD_EXPIRES);
                         }
@@ -112,14 +108,13 @@ public final class DataSetDigest {
             mix(digest, number(TYPE_SET));
             values.sets()
                     .open(ref)
-                    .forEach(member ->
-                            xor(digest, CommandContext.copy(member.address(), member.bytes())));
+                    .forEach(member -> xor(digest, new Native(member.address(), member.bytes())));
         } else if (ValueKind.isList(Entry.kind(entry))) {
             mix(digest, number(TYPE_LIST));
             ListValue list = values.lists().open(ref);
             for (boolean there = list.seek(0); there; there = list.next()) {
                 list.show();
-                mix(digest, CommandContext.copy(list.elementAddress(), list.elementBytes()));
+                mix(digest, new Native(list.elementAddress(), list.elementBytes()));
             }
         } else if (ValueKind.isSortedSet(Entry.kind(entry))) {
             mix(digest, number(TYPE_SORTED_SET));
@@ -127,10 +122,7 @@ public final class DataSetDigest {
                     .open(ref)
                     .forEach(element -> {
                         byte[] pair = new byte[BYTES];
-                        mix(
-                                pair,
-                                CommandContext.copy(
-                                        element.memberAddress(), element.memberBytes()));
+                        mix(pair, new Native(element.memberAddress(), element.memberBytes()));
                         mix(pair, DoubleText.of(element.score()));
                         xor(digest, pair);
                     });
@@ -139,7 +131,7 @@ public final class DataSetDigest {
             addEntries(digest, values.streams().open(ref));
         } else if (Entry.kind(entry) == ValueKind.SKETCH) {
             mix(digest, number(TYPE_MODULE));
-            mix(digest, CommandContext.copy(Entry.value(entry), Entry.valueBytes(entry)));
+            mix(digest, new Native(Entry.value(entry), Entry.valueBytes(entry)));
         } else if (Entry.kind(entry) == ValueKind.VECTOR_SET) {
             mix(digest, number(TYPE_MODULE));
             addVectors(digest, values.vectorSets().open(ref));
@@ -159,11 +151,11 @@ public final class DataSetDigest {
         xor(all, shape);
         set.forEach(element -> {
             byte[] of = new byte[BYTES];
-            mix(of, CommandContext.copy(set.vectorAddress(element), set.vectorBytes()));
-            mix(of, CommandContext.copy(set.nameAddress(element), set.nameBytes(element)));
+            mix(of, new Native(set.vectorAddress(element), set.vectorBytes()));
+            mix(of, new Native(set.nameAddress(element), set.nameBytes(element)));
             int attributeBytes = set.attributeBytes(element);
             if (attributeBytes > 0) {
-                mix(of, CommandContext.copy(set.attributeAddress(element), attributeBytes));
+                mix(of, new Native(set.attributeAddress(element), attributeBytes));
             }
             xor(all, of);
         });
@@ -183,15 +175,38 @@ public final class DataSetDigest {
             mix(digest, id.getBytes(US_ASCII));
             for (long i = entries.fieldCount(); i > 0; i--) {
                 entries.nextField();
-                mix(digest, CommandContext.copy(entries.fieldAddress(), entries.fieldBytes()));
-                mix(digest, CommandContext.copy(entries.valueAddress(), entries.valueBytes()));
+                mix(digest, new Native(entries.fieldAddress(), entries.fieldBytes()));
+                mix(digest, new Native(entries.valueAddress(), entries.valueBytes()));
             }
         }
     }
 
     /// Combines with the hash of `bytes`; the order of calls does not matter.
     private void xor(byte[] digest, byte[] bytes) {
-        byte[] hash = sha1.digest(bytes);
+        sha1.update(bytes);
+        xorPending(digest);
+    }
+
+    /// Bytes in native memory, which may be more than the Java heap holds.
+    private record Native(long address, int bytes) {}
+
+    private void xor(byte[] digest, Native value) {
+        byte[] slice = new byte[Math.min(value.bytes, SLICE_BYTES)];
+        for (long at = 0; at < value.bytes; at += slice.length) {
+            int bytes = (int) Math.min(slice.length, value.bytes - at);
+            Memory.copyOut(value.address + at, slice, 0, bytes);
+            sha1.update(slice, 0, bytes);
+        }
+        xorPending(digest);
+    }
+
+    private void mix(byte[] digest, Native value) {
+        xor(digest, value);
+        System.arraycopy(sha1.digest(digest), 0, digest, 0, BYTES);
+    }
+
+    private void xorPending(byte[] digest) {
+        byte[] hash = sha1.digest();
         for (int i = 0; i < BYTES; i++) {
             digest[i] ^= hash[i];
         }

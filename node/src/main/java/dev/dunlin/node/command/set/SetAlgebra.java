@@ -3,6 +3,8 @@ package dev.dunlin.node.command.set;
 
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.HeapRoom;
+import dev.dunlin.node.command.WorkLimit;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -29,6 +31,7 @@ final class SetAlgebra {
 
         void add(SetMember member) {
             if (count == places.length) {
+                HeapRoom.require(2L * count * Integer.BYTES);
                 places = Arrays.copyOf(places, count * 2);
             }
             places[count++] = member.place();
@@ -56,9 +59,15 @@ final class SetAlgebra {
     /// @throws CommandException WRONGTYPE when any of the keys holds another type
     static int[] sources(CommandContext ctx, Args args, int first, int count) {
         int[] refs = new int[count];
+        double members = 0;
         for (int i = 0; i < count; i++) {
             refs[i] = ctx.require(ctx.read(args, first + i), ValueKind::isSet);
+            members +=
+                    refs[i] == CommandContext.MISSING
+                            ? 0
+                            : ctx.values().otherSets().open(refs[i]).count();
         }
+        WorkLimit.requireSteps(ctx, members);
         return refs;
     }
 

@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.HeapRoom;
+import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.SetMember;
@@ -72,18 +74,26 @@ final class SetRandomCommands {
 
     private static void popSome(
             CommandContext ctx, Args args, SetValue set, int count, ReplyWriter reply) {
+        HeapRoom.require((long) count * Integer.BYTES);
+        ctx.requireRoomToLog(count / LOGGED_TOGETHER_MAX, args.bytes(1));
         boolean logged = ctx.effects().listening();
         List<byte[]> removal = new ArrayList<>(List.of(SREM, args.copy(1)));
+        long[] removalBytes = {0};
         reply.set(count);
         set.pop(
                 count,
                 ctx.random(),
+                // One member waits to be logged while the next is copied.
+                longest -> HeapRoom.require(logged ? 3L * longest : 0),
                 member -> {
                     SetCommands.reply(member, reply);
                     if (logged) {
                         removal.add(copy(member));
+                        removalBytes[0] += member.bytes();
                     }
-                    if (removal.size() == 2 + LOGGED_TOGETHER_MAX) {
+                    if (removal.size() == 2 + LOGGED_TOGETHER_MAX
+                            || removalBytes[0] >= HeapBudget.UNCHECKED_BYTES) {
+                        removalBytes[0] = 0;
                         logged(ctx, removal);
                     }
                 });

@@ -11,6 +11,7 @@ import static dev.dunlin.node.command.sketch.Sketches.row;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.WorkLimit;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.CountMinSketch;
@@ -107,6 +108,7 @@ public final class CountMinSketchCommands {
         for (int i = 3; i < args.count(); i += 2) {
             check(args.longAt(i, NOT_A_NUMBER) >= 0, NEGATIVE);
         }
+        WorkLimit.requireSteps(ctx, args.count() / 2.0 * sketch.depth());
         reply.array(args.count() / 2 - 1);
         for (int i = 2; i < args.count(); i += 2) {
             long count = sketch.add(args.address(i), args.bytes(i), args.longAt(i + 1));
@@ -122,6 +124,7 @@ public final class CountMinSketchCommands {
     private static void query(CommandContext ctx, Args args, ReplyWriter reply) {
         Sketches.requireCount(args, 3, Integer.MAX_VALUE);
         CountMinSketch sketch = open(ctx, args, 1, ctx.read(args, 1));
+        WorkLimit.requireSteps(ctx, (double) args.count() * sketch.depth());
         reply.array(args.count() - 2);
         for (int i = 2; i < args.count(); i++) {
             reply.integer(sketch.count(args.address(i), args.bytes(i)));
@@ -143,6 +146,7 @@ public final class CountMinSketchCommands {
         } else {
             check(word == keys + 3 && args.count() == 4 + 2 * keys, WRONG_WEIGHTS);
         }
+        WorkLimit.requireSteps(ctx, (double) keys * width * depth);
         long[] sources = new long[(int) keys];
         long[] weights = new long[(int) keys];
         Arrays.fill(weights, 1);

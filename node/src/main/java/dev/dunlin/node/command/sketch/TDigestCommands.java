@@ -11,6 +11,7 @@ import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.TDigest;
@@ -60,7 +61,15 @@ public final class TDigestCommands {
 
     /// {@return the digest under a key that was looked up}
     static TDigest open(CommandContext ctx, Args args, int argument, int ref) {
-        return Sketches.require(ctx, args, argument, ref, ctx.values().tDigests(), NO_KEY);
+        TDigest digest =
+                Sketches.require(ctx, args, argument, ref, ctx.values().tDigests(), NO_KEY);
+        HeapRoom.require(heapBytes(digest));
+        return digest;
+    }
+
+    /// {@return what it takes of the Java heap to sort and copy the nodes of a digest}
+    static long heapBytes(TDigest digest) {
+        return 4L * Double.BYTES * (digest.mergedNodes() + digest.newNodes());
     }
 
     /// Creates a digest under the key in argument 1.

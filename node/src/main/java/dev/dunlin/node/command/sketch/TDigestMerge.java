@@ -4,6 +4,7 @@ package dev.dunlin.node.command.sketch;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.TDigest;
@@ -42,10 +43,13 @@ final class TDigestMerge {
             throw new CommandException(TDigestCommands.WRONG_KEYWORD);
         }
         long highest = 0;
+        long heapBytes = exists ? TDigestCommands.heapBytes(ctx.values().tDigests()) : 0;
         for (int i = 3; i < options; i++) {
             TDigest source = TDigestCommands.open(ctx, args, i, ctx.read(args, i));
             highest = Math.max(highest, source.compression());
+            heapBytes += TDigestCommands.heapBytes(source);
         }
+        HeapRoom.require(2 * heapBytes);
         // Only now, because this merges their nodes, and a refused command changes nothing.
         List<TDigest.Nodes> sources = new ArrayList<>();
         for (int i = 3; i < options; i++) {

@@ -12,6 +12,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.HeapRoom;
+import dev.dunlin.node.command.WorkLimit;
 import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -27,6 +28,7 @@ public final class TopKCommands {
     private static final int DEFAULT_DEPTH = 7;
     private static final double DEFAULT_DECAY = 0.9;
     private static final int INCREMENT_MAX = 100_000;
+    private static final int LEADER_HEAP_BYTES = 48;
 
     private static final RespError EXISTS = RespError.of("TopK: key already exists");
     private static final RespError NO_KEY = RespError.of("TopK: key does not exist");
@@ -103,6 +105,9 @@ public final class TopKCommands {
             itemBytes += args.bytes(i);
         }
         HeapRoom.require(value.heapBytesToAdd(itemBytes));
+        // Each item is compared with all leaders, and may make all their names change places.
+        double nameBytes = value.nameBytes() + itemBytes * Math.min(1.0, (double) value.k() / args.count());
+        WorkLimit.requireSteps(ctx, args.count() * (value.depth() + value.k() / 2.0 + nameBytes / 64));
         return value;
     }
 
@@ -128,6 +133,12 @@ public final class TopKCommands {
         }
         boolean all = end == args.count();
         reply.array((end - 2) / 2 + (all ? 0 : 1));
+        double increments = 0;
+        for (int i = 2; i < end; i += 2) {
+            increments += args.longAt(i + 1);
+        }
+        // Each increment draws a random number for each row, which takes a fraction of a step.
+        WorkLimit.requireSteps(ctx, increments * value.depth() / 16);
         for (int i = 2; i < end; i += 2) {
             add(value, args, i, (int) args.longAt(i + 1), reply);
         }
@@ -148,6 +159,7 @@ public final class TopKCommands {
     private static void query(CommandContext ctx, Args args, ReplyWriter reply) {
         Sketches.requireCount(args, 3, Integer.MAX_VALUE);
         TopK value = open(ctx, args, ctx.read(args, 1));
+        WorkLimit.requireSteps(ctx, args.count() * (value.depth() + value.k() / 2.0));
         reply.array(args.count() - 2);
         for (int i = 2; i < args.count(); i++) {
             reply.truth(value.isLeader(args.address(i), args.bytes(i)));
@@ -157,6 +169,7 @@ public final class TopKCommands {
     private static void count(CommandContext ctx, Args args, ReplyWriter reply) {
         Sketches.requireCount(args, 3, Integer.MAX_VALUE);
         TopK value = open(ctx, args, ctx.read(args, 1));
+        WorkLimit.requireSteps(ctx, args.count() * (value.depth() + value.k() / 2.0));
         reply.array(args.count() - 2);
         for (int i = 2; i < args.count(); i++) {
             reply.integer(value.count(args.address(i), args.bytes(i)));
@@ -170,7 +183,9 @@ public final class TopKCommands {
         if (withCount && !"withcount".startsWith(args.text(2).toLowerCase(Locale.ROOT))) {
             throw new CommandException(NOT_WITHCOUNT);
         }
-        List<TopK.Leader> leaders = open(ctx, args, ctx.read(args, 1)).leaders();
+        TopK value = open(ctx, args, ctx.read(args, 1));
+        HeapRoom.require(value.nameBytes() + (long) LEADER_HEAP_BYTES * value.k());
+        List<TopK.Leader> leaders = value.leaders();
         reply.array(withCount ? 2L * leaders.size() : leaders.size());
         for (TopK.Leader leader : leaders) {
             reply.bulk(leader.name());

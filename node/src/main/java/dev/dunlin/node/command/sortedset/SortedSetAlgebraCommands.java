@@ -4,6 +4,7 @@ package dev.dunlin.node.command.sortedset;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.WorkLimit;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
@@ -196,6 +197,8 @@ final class SortedSetAlgebraCommands {
         for (int i = 0; i < count; i++) {
             inputs.add(new Input(refs[i], size(ctx, refs[i]), weights[i]));
         }
+        WorkLimit.requireSteps(
+                ctx, inputs.stream().mapToDouble(input -> size(ctx, input.ref)).sum());
         return new Request(inputs, aggregate, withScores, limit);
     }
 

@@ -4,6 +4,7 @@ package dev.dunlin.node.command.stream;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.StreamCursor;
@@ -24,6 +25,13 @@ public final class StreamClaimCommands {
     private static final long AUTOCLAIM_COUNT_MAX = Long.MAX_VALUE / 16;
 
     private StreamClaimCommands() {}
+
+    /// Each claim is remembered for the reply, and logged with the names of its stream, group and consumer.
+    private static void requireRoom(CommandContext ctx, Args args, long entries) {
+        // An array of ids doubles when it is full.
+        HeapRoom.require(3 * 2L * Long.BYTES * entries);
+        ctx.requireRoomToLog(entries, (long) args.bytes(1) + args.bytes(2) + args.bytes(3));
+    }
 
     /// Ids in the order in which they were added.
     private static final class Ids {
@@ -99,6 +107,7 @@ public final class StreamClaimCommands {
             afterIds++;
         }
         ClaimOptions options = ClaimOptions.parse(ctx, args, afterIds);
+        requireRoom(ctx, args, afterIds - 5L);
         ctx.effects().none();
         StreamGroups groups = stream.groups();
         boolean advanced = options.lastId.comparedTo(groups.lastId(group, id)) > 0;
@@ -271,6 +280,7 @@ public final class StreamClaimCommands {
         }
         ctx.effects().none();
         StreamGroups groups = stream.groups();
+        requireRoom(ctx, args, Math.min(count, groups.groupPending(group)));
         int consumer = consumer(ctx, stream, group, args);
         var claimed = new Ids();
         var deleted = new Ids();

@@ -77,6 +77,9 @@ public final class StreamCommands {
             reply.nil();
             return;
         }
+        if (options != null) {
+            options.requireRoom(there);
+        }
         StreamId id = ctx.values().streams().newId();
         nextId(ctx, there, options, id);
         StreamValue stream = there != null ? there : Streams.create(ctx, args, 1);
@@ -183,6 +186,7 @@ public final class StreamCommands {
 
     private static void xtrim(CommandContext ctx, Args args, ReplyWriter reply, StreamTrim trim) {
         StreamValue stream = Streams.write(ctx, args, 1);
+        trim.requireRoom(stream);
         long trimmed = stream == null ? 0 : trim.apply(ctx, stream);
         if (stream != null && trimmed > 0) {
             ctx.changed(args, 1, trimmed);

@@ -38,6 +38,9 @@ public final class StreamReadCommands {
 
     private static void read(CommandContext ctx, Args args, StreamRead request, ReplyWriter reply) {
         resolve(ctx, args, request);
+        if (request.ofGroup()) {
+            requireRoomToLog(ctx, args, request);
+        }
         if (serve(ctx, args, request, reply)) {
             return;
         }
@@ -46,6 +49,20 @@ public final class StreamReadCommands {
         } else {
             reply.nilArray();
         }
+    }
+
+    /// Each delivery is logged with the names of its stream, group and consumer.
+    private static void requireRoomToLog(CommandContext ctx, Args args, StreamRead request) {
+        long entries = 0;
+        long keyBytes = 0;
+        for (int i = 0; i < request.streams(); i++) {
+            StreamValue stream = Streams.write(ctx, args, request.key(i));
+            long length = stream == null ? 0 : stream.length();
+            entries += request.count() > 0 ? Math.min(request.count(), length) : length;
+            keyBytes = Math.max(keyBytes, args.bytes(request.key(i)));
+        }
+        ctx.requireRoomToLog(
+                entries, keyBytes + args.bytes(request.group()) + args.bytes(request.group() + 1));
     }
 
     /// Blocks the client until there are entries. A client that reads for a group is also woken when the stream or the group

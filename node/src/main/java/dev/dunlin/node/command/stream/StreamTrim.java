@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.StreamCursor;
 import dev.dunlin.node.value.StreamId;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the node's loop. All commands share one object, one after the other, so that nothing is allocated for each.
 final class StreamTrim {
+    /// An id as an array, and its places in lists.
+    private static final int LOGGED_ID_BYTES = 64;
+
     private static final long LIMIT_MAX = 1_000_000;
     private static final long LIMIT_WITHOUT_NODES = 10_000;
     private static final long LIMIT_NODES = 100;
@@ -175,6 +179,29 @@ final class StreamTrim {
 
     StreamId id() {
         return id;
+    }
+
+    /// Requires room in the Java heap for the ids that are logged when entries are deleted one by one. Called before anything is changed.
+    void requireRoom(@Nullable StreamValue stream) {
+        if (stream == null || !hasRule() || strategy == Strategy.NONE) {
+            return;
+        }
+        long most = Math.min(excess(stream), limit == 0 ? Long.MAX_VALUE : limit);
+        long entries = 0;
+        StreamCursor cursor =
+                stream.cursor()
+                        .forward(
+                                stream.address(),
+                                new StreamId(),
+                                strategy == Strategy.ID ? firstId : new StreamId().setMax());
+        while (entries < most && cursor.next()) {
+            entries++;
+        }
+        long pending = 0;
+        for (int group : stream.groups().sorted()) {
+            pending += Math.min(entries, stream.groups().groupPending(group));
+        }
+        HeapRoom.require((entries + pending) * LOGGED_ID_BYTES);
     }
 
     /// {@return how many entries were removed}

@@ -4,12 +4,14 @@ package dev.dunlin.node.command.string;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.WorkLimit;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.BitOperation;
+import java.util.Arrays;
 import java.util.List;
 
 /// BITOP: `BITOP AND|OR|XOR|NOT target source...`, written straight from the sources' memory into the target's.
@@ -47,6 +49,7 @@ final class BitopCommand {
                     refs[i] == CommandContext.MISSING ? 0 : Entry.valueBytes(ctx.entry(refs[i]));
             bytes = Math.max(bytes, lengths[i]);
         }
+        WorkLimit.requireBytes(ctx, Arrays.stream(lengths).asDoubleStream().sum());
         if (bytes == 0) {
             deleteTarget(ctx, args);
         } else {

@@ -4,6 +4,7 @@ package dev.dunlin.node.command.string;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
@@ -45,6 +46,7 @@ final class LcsCommand {
         this.a = a;
         this.b = b;
         long cells = needsPath ? (long) (a.bytes + 1) * (b.bytes + 1) : 0;
+        HeapRoom.require(cells / Byte.SIZE + (b.bytes + 1L) * Integer.BYTES);
         this.shortenA = new long[(int) ((cells + 63) / 64)];
     }
 

@@ -195,7 +195,7 @@ final class SnapshotBox implements AutoCloseable {
         }
         SetValue sets = values.sets().open(at.database, at.slot, at.ref, at.hash);
         if (members < sets.count()) {
-            sets.pop(members, random, member -> {});
+            sets.pop(members, random, _ -> {}, member -> {});
         }
     }
 
