@@ -40,7 +40,7 @@ final class Recovery {
         this.heartbeats = heartbeats;
         this.lease = lease;
         this.loggedMs = core.nowMs;
-        core.recovering = core.myself().isVoter() && !members().isEmpty();
+        core.recovering = core.myself().isVoter() && core.table.size() > 1;
     }
 
     /// Does what is due. Called at the end of every step of the engine.
@@ -54,7 +54,8 @@ final class Recovery {
         }
         Node newest = null;
         Node awaited = null;
-        for (Node member : members()) {
+        List<Node> members = members();
+        for (Node member : members) {
             if (isAhead(member)
                     && !member.has(NodeFlags.PFAIL | NodeFlags.FAIL)
                     && !isGivenUp(member)) {
@@ -68,7 +69,9 @@ final class Recovery {
             stepDown(newest, awaited == null);
         } else if (awaited != null) {
             logWait(awaited);
-        } else {
+        } else if (!members.isEmpty()
+                || core.nowMs - core.startedMs >= core.config.writableDelayMs()) {
+            // nodes.conf may be older than the first replica, which gets this long to show up.
             resume();
         }
     }

@@ -104,6 +104,9 @@ final class Roles {
             return;
         }
         Node primary = core.table.find(header.primary());
+        if (primary != null && isFromBeforeElection(sender, primary, header)) {
+            return;
+        }
         if (sender.isPrimary()) {
             becameReplica(sender, primary, header);
         }
@@ -119,6 +122,15 @@ final class Roles {
             core.topologyChanged();
         }
         followGrandPrimary();
+    }
+
+    /// {@return whether a replica's header was overtaken, on the other link, by the news that it has replaced `primary`} Its siblings
+    /// would go back to the old primary.
+    private static boolean isFromBeforeElection(Node sender, Node primary, BusHeader header) {
+        return sender.isVoter()
+                && ClusterTable.sameShard(primary, sender)
+                && header.configEpoch() < sender.configEpoch
+                && header.currentEpoch() <= sender.configEpoch;
     }
 
     /// Records that another node is a primary now.

@@ -126,10 +126,12 @@ final class WriteLease {
         settle();
     }
 
-    /// A ping may have been sent earlier in this very millisecond.
+    /// A ping may have been sent, and even answered, earlier in this very millisecond.
     private void countFromNow() {
         notBeforeMs = core.nowMs;
         for (Node node : core.table.nodes()) {
+            node.confirmedSentMs = 0;
+            node.answeredSentMs = 0;
             if (node.outbound != null) {
                 node.outbound.voidPings();
             }
@@ -189,7 +191,7 @@ final class WriteLease {
         }
         long sinceMs = nthNewest(others, needed, false);
         var next = new WriteLeaseView(sinceMs + lengthMs(sinceMs), sinceMs);
-        if (sinceMs >= notBeforeMs && next.validAt(core.nowMs)) {
+        if (next.validAt(core.nowMs)) {
             hold();
             return next;
         }
@@ -221,8 +223,7 @@ final class WriteLease {
     /// Counts answers that were held back as soon as the epochs in them are explained.
     private void resolve(int others, int needed) {
         long answeredMs = nthNewest(others, needed, true);
-        boolean contact =
-                answeredMs >= notBeforeMs && answeredMs + core.config.leaseMs() > core.nowMs;
+        boolean contact = answeredMs + core.config.leaseMs() > core.nowMs;
         if (!contact) {
             contactSinceMs = 0;
             return;
@@ -254,7 +255,6 @@ final class WriteLease {
         for (Node node : core.table.nodes()) {
             if (node.isVoter()
                     && node.shortLease
-                    && node.answeredSentMs >= notBeforeMs
                     && node.answeredSentMs + core.config.leaseMs() > core.nowMs) {
                 count++;
             }

@@ -245,6 +245,22 @@ class SlotOwnershipTest {
     }
 
     @Test
+    void givenASiblingThatHasWon_whenAnOlderMessageOfItArrives_thenWeStillFollowIt() {
+        var replica = EngineHarness.replica();
+        var winner = replica.peer(5);
+        winner.currentEpoch = 4;
+        var asReplica = winner.ping();
+        winner.primary = null;
+        winner.configEpoch = 4;
+        replica.pings(5);
+
+        replica.says(5, asReplica);
+
+        assertThat(replica.me().primary()).isEqualTo(winner.id);
+        assertThat(replica.node(5).isPrimary()).isTrue();
+    }
+
+    @Test
     void givenASuccessor_whenTheLastSlotsTurnOutToHaveMovedElsewhere_thenItIsFollowed() {
         var away = EngineHarness.primary();
         EngineHarness.Peer successor = away.peer(4);

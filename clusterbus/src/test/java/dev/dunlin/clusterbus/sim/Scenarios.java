@@ -194,7 +194,7 @@ final class Scenarios {
             case 10 -> node.command(new ClusterCommand.Failover(FailoverMode.COORDINATED));
             case 11 -> migrateKeys();
             case 12 -> addReplica();
-            case 13 -> forgetDead();
+            case 13 -> forget(node);
             case 14 -> cluster.runFor(random.nextInt(3_000));
             case 15, 16 -> setClock(node);
             case 17 -> dieBriefly(node);
@@ -286,25 +286,28 @@ final class Scenarios {
                 && cluster.allAgree();
     }
 
-    /// A replica is told to follow another primary.
+    /// A replica is told to follow another primary. Half of the time that shard dies before the first sync.
     private void moveReplica(SimNode node) {
         SimNode primary = cluster.serving(anySlot());
-        SimNode own =
-                cluster.serving(
-                        node.view().myPrimary() == null
-                                ? 0
-                                : Math.max(0, node.view().myPrimary().slots().next(0)));
-        if (primary != null && own != null && node.host.isFedBy(own)) {
+        if (primary != null
+                && cluster.nodes().stream()
+                        .anyMatch(own -> own.serves() && node.host.isFedBy(own))) {
             node.command(new ClusterCommand.Replicate(primary.id().value(), true));
+            if (random.nextBoolean()) {
+                loseShard(primary);
+            }
         }
     }
 
     /// All nodes of a shard die, and start again one after the other, in any order. Others may die or take over in between.
     private void loseShard() {
         SimNode primary = cluster.serving(random.nextInt(Slot.COUNT));
-        if (primary == null) {
-            return;
+        if (primary != null) {
+            loseShard(primary);
         }
+    }
+
+    private void loseShard(SimNode primary) {
         List<SimNode> shard = new ArrayList<>(cluster.replicasOf(primary));
         shard.add(primary);
         inAnyOrder(
@@ -321,7 +324,7 @@ final class Scenarios {
         inAnyOrder(
                 shard,
                 node -> {
-                    if (!node.running()) {
+                    if (!node.running() && !node.retired) {
                         cluster.restart(node);
                     }
                 });
@@ -354,7 +357,7 @@ final class Scenarios {
         }
     }
 
-    /// Half of the time one of the two nodes fails at about the moment of the switch.
+    /// Often one of the two nodes fails at about the moment of the switch, or its shard soon after.
     private void migrateSlot() {
         int slot = anySlot();
         SimNode source = cluster.serving(slot);
@@ -372,6 +375,10 @@ final class Scenarios {
             case 0 -> cluster.isolate(victim);
             case 1 -> restartAtOnce(victim);
             case 2 -> dieBriefly(victim);
+            case 3 -> {
+                cluster.runFor(random.nextInt(3_000));
+                loseShard(victim);
+            }
             default -> {}
         }
     }
@@ -394,13 +401,15 @@ final class Scenarios {
         one.command(new ClusterCommand.Meet(other.ip, SimCluster.PORT, SimCluster.BUS_PORT));
     }
 
-    /// Forgets a dead replica, or a dead primary that has been replaced.
-    private void forgetDead() {
-        for (SimNode dead : cluster.nodes()) {
-            if (!dead.running() && !dead.retired && isReplaced(dead)) {
-                dead.retired = true;
-                forgetRetired();
-                return;
+    /// `node` dies. It is forgotten if it is a replica or has been replaced by then, and may be started again by mistake.
+    private void forget(SimNode node) {
+        cluster.kill(node);
+        cluster.runFor(3 * node.config.nodeTimeoutMs());
+        if (isReplaced(node)) {
+            node.retired = true;
+            forgetRetired();
+            if (random.nextBoolean()) {
+                restartForgotten();
             }
         }
     }
