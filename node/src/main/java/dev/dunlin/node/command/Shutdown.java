@@ -48,8 +48,8 @@ public interface Shutdown {
 
     /// {@return whether a shutdown has waited long enough for the running script, which must stop now}
     ///
-    /// @param hasWritten such a script gets more time, because stopping it means [#endWithoutSaving]
-    boolean stopsScript(boolean hasWritten);
+    /// @param losesWork whether the script has written or is part of a transaction; it gets more time then
+    boolean stopsScript(boolean losesWork);
 
     /// Ends the node in the middle of a script that has written. None of its writes reach a client, a file or a replica.
     void endWithoutSaving();

@@ -81,6 +81,8 @@ final class NodeShutdown implements Shutdown {
     /// A SHUTDOWN that came during a script, and whose task has not run yet.
     private @Nullable Manner pendingCommand;
 
+    private long pendingCommandMs;
+
     /// When [#check] last ran.
     private long checkedMs;
 
@@ -143,6 +145,7 @@ final class NodeShutdown implements Shutdown {
     public void beginAfterScript(Client client, Manner wanted) {
         waiting.add(client);
         pendingCommand = wanted;
+        pendingCommandMs = loop.nowMs();
         // Not now: the script may be part of a transaction, which is half in the log.
         loop.submit(() -> {
             loop.turn();
@@ -164,22 +167,21 @@ final class NodeShutdown implements Shutdown {
     }
 
     @Override
-    public boolean stopsScript(boolean hasWritten) {
-        if (isolated
-                || (pendingCommand != null && (!hasWritten || pendingCommand.save() == Save.NO))) {
-            return true;
-        }
+    public boolean stopsScript(boolean losesWork) {
         Signal signal = pendingSignal.get();
-        if (signal == null && state == State.SERVING) {
+        if (signal == null && pendingCommand == null && state == State.SERVING) {
             return false;
         }
-        long sinceMs = signal != null && state == State.SERVING ? signal.receivedMs : checkedMs;
-        long graceMs =
-                hasWritten && wantedManner().save() != Save.NO
-                        ? Math.max(
-                                SCRIPT_GRACE_MS, settings.get(Directives.SHUTDOWN_TIMEOUT) * 1000L)
-                        : SCRIPT_GRACE_MS;
-        return loop.clock().nowMs() - sinceMs >= graceMs;
+        boolean patient = losesWork && wantedManner().save() != Save.NO;
+        if (isolated || (pendingCommand != null && !patient)) {
+            return true;
+        }
+        long sinceMs =
+                state != State.SERVING
+                        ? checkedMs
+                        : signal != null ? signal.receivedMs : pendingCommandMs;
+        long graceMs = patient ? settings.get(Directives.SHUTDOWN_TIMEOUT) * 1000L : 0;
+        return loop.clock().nowMs() - sinceMs >= Math.max(SCRIPT_GRACE_MS, graceMs);
     }
 
     private Manner wantedManner() {

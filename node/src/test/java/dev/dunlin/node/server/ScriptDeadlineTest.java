@@ -199,6 +199,27 @@ class ScriptDeadlineTest {
         }
     }
 
+    @Test
+    void givenATransactionOfScriptsThatEndInTime_whenSigtermComes_thenAllOfItIsSaved()
+            throws Exception {
+        try (var node = process("--save", "3600 1", "--shutdown-timeout", "60");
+                var client = new RawConnection(node.port())) {
+            client.call("MULTI");
+            client.call(
+                    "EVAL",
+                    "redis.call('SET', 'a', 1) local t = os.clock() while os.clock() < t + 2 do end",
+                    "0");
+            client.call("EVAL", "redis.call('SET', 'b', 1)", "0");
+            client.send("EXEC\r\n");
+            TestNodes.await("it runs", 30, () -> node.log().contains("script takes long"));
+
+            node.terminate();
+
+            restart(node);
+            assertThat(node.ask("MGET", "a", "b")).isEqualTo("[$1 $1]");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void givenAScriptThatHasWritten_whenTheNodeIsStopped_thenNoneOfItsWritesIsKept(boolean bySignal)

@@ -27,6 +27,8 @@ final class CommandReplies {
     static final LuaString STRING = LuaString.of("string");
     static final LuaString FORMAT = LuaString.of("format");
 
+    private static final LuaString STATUS_OK = LuaString.of("OK");
+
     private long at;
 
     /// {@return the value of one whole reply; a [RespError] for an error}
@@ -36,6 +38,17 @@ final class CommandReplies {
         }
         at = address;
         return value(state);
+    }
+
+    /// Nearly every status is OK, which needs no new string.
+    private LuaString status(LuaState state) {
+        if (Memory.getByte(at) == 'O'
+                && Memory.getByte(at + 1) == 'K'
+                && Memory.getByte(at + 2) == '\r') {
+            at += 4;
+            return STATUS_OK;
+        }
+        return line(state);
     }
 
     private LuaString line(LuaState state) {
@@ -75,7 +88,7 @@ final class CommandReplies {
                 int bytes = (int) number();
                 yield bytes < 0 ? (Object) false : text(bytes, state);
             }
-            case '+' -> field(OK, line(state), state);
+            case '+' -> field(OK, status(state), state);
             case '-' -> RespError.ofBytes(RedisLibrary.errorText(line(state)));
             case '*', '>' -> {
                 long count = number();

@@ -51,6 +51,10 @@ final class ScriptCalls {
     /// The limit of what a script keeps outside the heap: the arguments of a command, its reply, and the writes that wait in the log.
     private final long bufferBytesMax = BufferShares.ofProcess().clientBytes();
 
+    /// A reply that is much larger than the heap could not become a value anyway.
+    private final long replyBytesMax =
+            Math.min(Math.min(bufferBytesMax, Integer.MAX_VALUE), 2 * HeapBudget.maxBytes());
+
     private long firstLogOffset;
     private final CommandContext ctx;
     private final Client client;
@@ -168,9 +172,7 @@ final class ScriptCalls {
         reply.resp3(client.resp3());
         long mark = reply.mark();
         boolean dropped;
-        // A reply that is larger than the heap could not become a value anyway.
-        reply.beginDroppable(
-                Math.min(Math.min(bufferBytesMax, Integer.MAX_VALUE), 2 * HeapBudget.maxBytes()));
+        reply.beginDroppable(replyBytesMax);
         try {
             runner.callInside(client, command, args, reply);
         } finally {

@@ -53,6 +53,9 @@ final class ScriptRunner {
     private long thresholdNs;
     private long servedNs;
 
+    /// Whether EXEC runs the script. Stopping it would then leave a gap in the transaction.
+    private boolean inTransaction;
+
     /// Run at each check while a library is loaded; it may end the load.
     private @Nullable Runnable loadDeadline;
 
@@ -135,6 +138,7 @@ final class ScriptRunner {
         thresholdNs =
                 thresholdMs <= 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(thresholdMs);
         running = run;
+        inTransaction = ctx.inTransaction();
         try {
             // A script that has not begun is easier to stop than one that has written.
             stopForShutdown(run);
@@ -246,7 +250,7 @@ final class ScriptRunner {
 
     private void stopForShutdown(ScriptRun run) {
         Shutdown shutdown = ctx.services().shutdown();
-        if (shutdown.stopsScript(run.hasWritten)) {
+        if (shutdown.stopsScript(run.hasWritten || inTransaction)) {
             LOG.warn(
                     "script stopped for shutdown name={} has_written={}", run.name, run.hasWritten);
             if (run.hasWritten) {
