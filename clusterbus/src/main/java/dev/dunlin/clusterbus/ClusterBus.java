@@ -68,7 +68,11 @@ public final class ClusterBus implements AutoCloseable {
                     "The cluster bus did not answer in time, the command may still take effect");
 
     /// The most published bytes that can be on their way to the bus loop. Beyond that messages are dropped, as on a link that is full.
-    private static final long PUBLISH_BYTES_IN_FLIGHT_MAX = 64L * 1024 * 1024;
+    private static final long PUBLISH_BYTES_IN_FLIGHT_MAX =
+            Math.min(65L * 1024 * 1024, Runtime.getRuntime().maxMemory() / 4);
+
+    /// What the objects of a message take of the Java heap besides its text.
+    private static final int PUBLISH_OVERHEAD_BYTES = 150;
 
     private static final long STOP_TIMEOUT_MS = 5_000;
 
@@ -246,7 +250,8 @@ public final class ClusterBus implements AutoCloseable {
     ///
     /// {@return whether it is on its way; a message is dropped when it is too long or too much is under way already}
     public boolean publish(boolean sharded, PublishBody body) {
-        long bytes = (long) body.channel().length() + body.payload().length();
+        long bytes =
+                (long) PUBLISH_OVERHEAD_BYTES + body.channel().length() + body.payload().length();
         if (!BusCodec.fits(body)
                 || publishBytesInFlight.addAndGet(bytes) > PUBLISH_BYTES_IN_FLIGHT_MAX) {
             if (BusCodec.fits(body)) {

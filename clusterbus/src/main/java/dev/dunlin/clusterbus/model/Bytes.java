@@ -8,7 +8,9 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable run of bytes that compares by content, so that records can hold one.
-public final class Bytes {
+///
+/// It is comparable so that hash maps stay fast when a client chooses names with equal hashes.
+public final class Bytes implements Comparable<Bytes> {
     private static final int SHOWN_MAX = 32;
 
     private final byte[] content;
@@ -39,6 +41,11 @@ public final class Bytes {
     /// {@return the content read as UTF-8}
     public String text() {
         return new String(content, UTF_8);
+    }
+
+    @Override
+    public int compareTo(Bytes other) {
+        return Arrays.compareUnsigned(content, other.content);
     }
 
     @Override

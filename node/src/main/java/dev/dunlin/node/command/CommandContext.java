@@ -571,6 +571,7 @@ public final class CommandContext {
         if (!mayDeleteExpired()) {
             return MISSING;
         }
+        keyspace.limitGarbage();
         byte[] key =
                 deleteUnasked(db, slot, ref, hashOfKey, effects.listening(), KeyEvents.EXPIRED);
         stats.expiredKeys++;
@@ -698,6 +699,7 @@ public final class CommandContext {
     /// Same as [#delete(Args, int, int)], but counts as `changes` changes, because the
     /// command has removed the key's elements one by one.
     public void delete(Args args, int argument, int ref, long changes) {
+        keyspace.limitGarbage();
         database.delete(args.slot(argument), ref, args.hash(argument));
         changed(database, args, argument, changes);
         if (!event.equals(KeyEvents.DELETED) && !event.equals(KeyEvents.NONE)) {
@@ -741,6 +743,7 @@ public final class CommandContext {
                             ? Entry.expireAtMs(entry(target))
                             : Database.NO_EXPIRY;
             int access = Entry.access(entry(target));
+            keyspace.limitGarbage();
             database.delete(slot, target, hash);
             target =
                     database.insert(

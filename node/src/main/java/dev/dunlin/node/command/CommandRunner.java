@@ -482,6 +482,7 @@ public final class CommandRunner {
 
     /// Runs one command of [#runTogether]. Its arguments must stay in memory as long as [#needsArguments] says so.
     public void callInside(Client client, Command command, Args args, ReplyWriter reply) {
+        ctx.keyspace().limitGarbage();
         if (++commandsInside % COMMANDS_UNCHECKED == 0 && !heapOverfull) {
             heapOverfull = heap.isOverfull();
         }

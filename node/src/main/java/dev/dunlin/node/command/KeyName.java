@@ -4,9 +4,18 @@ package dev.dunlin.node.command;
 import java.util.Arrays;
 
 /// The name of a key in a database. The key need not exist.
+///
+/// It is comparable so that hash maps stay fast when a client chooses names with equal hashes.
 // The array belongs to the record: its creator must not change it.
 @SuppressWarnings("ArrayRecordComponent")
-public record KeyName(int database, byte[] name) {
+public record KeyName(int database, byte[] name) implements Comparable<KeyName> {
+    @Override
+    public int compareTo(KeyName other) {
+        return database != other.database
+                ? Integer.compare(database, other.database)
+                : Arrays.compare(name, other.name);
+    }
+
     @Override
     public boolean equals(Object other) {
         return other instanceof KeyName(int otherDatabase, byte[] otherName)

@@ -231,6 +231,11 @@ public final class Keyspace implements AutoCloseable {
         return reclaimer.reclaim(entriesMax);
     }
 
+    /// Frees the oldest of what was dropped if a long command has dropped too much for the Java heap. What was dropped last stays readable.
+    public void limitGarbage() {
+        reclaimer.limit();
+    }
+
     /// Takes over a table that nothing else refers to. Its entries are freed later, in slices.
     ///
     /// @param freeEntry frees one entry with everything that belongs to it

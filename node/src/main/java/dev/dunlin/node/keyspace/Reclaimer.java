@@ -6,6 +6,7 @@ import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.RefList;
 import java.util.ArrayDeque;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 
 /// Frees large structures in slices, so that dropping a million entries never holds up the loop.
 ///
@@ -13,6 +14,11 @@ import java.util.function.IntConsumer;
 ///
 /// Thread: owned by the node's loop, which calls `reclaim` until nothing is left.
 final class Reclaimer {
+    /// Each waiting structure takes up to 300 bytes of the Java heap. The limit leaves room for the tables of all slots.
+    private static final int QUEUED_MAX = 32 * 1024;
+
+    private static final int SLICE_ENTRIES = 1024;
+
     /// A table; `freeEntry` frees one of its entries with everything that belongs to it.
     private record Table(HashIndex index, int root, IntConsumer freeEntry) implements Garbage {
         @Override
@@ -32,6 +38,11 @@ final class Reclaimer {
 
     private final HashIndex index;
     private final ArrayDeque<Garbage> queue = new ArrayDeque<>();
+
+    /// What freeing the first of `queue` has added, such as the streams of a dropped database. It is freed first, so that it does not pile up.
+    private final ArrayDeque<Garbage> parts = new ArrayDeque<>();
+
+    private boolean freeing;
     private long freed;
 
     Reclaimer(HashIndex index) {
@@ -41,28 +52,37 @@ final class Reclaimer {
     /// Takes over a table; `freeEntry` frees one of its entries with everything that belongs to it.
     void add(int root, IntConsumer freeEntry) {
         if (root != Allocator.NULL) {
-            queue.add(new Table(index, root, freeEntry));
+            add(new Table(index, root, freeEntry));
         }
     }
 
     void add(RefList list) {
-        queue.add(_ -> {
+        add(_ -> {
             list.clear();
             return true;
         });
     }
 
     void add(Garbage garbage) {
-        queue.add(garbage);
+        (freeing ? parts : queue).add(garbage);
     }
 
     boolean isEmpty() {
-        return queue.isEmpty();
+        return queue.isEmpty() && parts.isEmpty();
+    }
+
+    /// Frees the oldest structures at once while too many wait.
+    void limit() {
+        while (queue.size() > QUEUED_MAX) {
+            boolean _ = reclaim(SLICE_ENTRIES);
+        }
     }
 
     /// {@return how many entries are waiting to be freed; what they contain is not counted}
     long pendingEntries() {
-        return queue.stream().mapToLong(Garbage::pendingEntries).sum();
+        return Stream.concat(queue.stream(), parts.stream())
+                .mapToLong(Garbage::pendingEntries)
+                .sum();
     }
 
     /// {@return how many of the queued structures have been freed}
@@ -74,11 +94,17 @@ final class Reclaimer {
     ///
     /// @return whether everything is freed
     boolean reclaim(int entriesMax) {
-        Garbage garbage = queue.peek();
-        if (garbage != null && garbage.free(entriesMax)) {
-            queue.remove(garbage);
-            freed++;
+        ArrayDeque<Garbage> from = parts.isEmpty() ? queue : parts;
+        Garbage garbage = from.peek();
+        freeing = true;
+        try {
+            if (garbage != null && garbage.free(entriesMax)) {
+                from.removeFirst();
+                freed++;
+            }
+        } finally {
+            freeing = false;
         }
-        return queue.isEmpty();
+        return isEmpty();
     }
 }

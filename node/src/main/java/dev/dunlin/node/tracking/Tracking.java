@@ -5,7 +5,6 @@ import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.node.heap.HeapAccount;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -38,9 +37,6 @@ public final class Tracking {
     /// Same, for a changed key of a broadcast.
     private static final int CHANGE_BYTES = 100;
 
-    private static final Comparator<Bytes> BY_BYTES =
-            (one, other) -> Arrays.compareUnsigned(one.array(), other.array());
-
     private final Executor afterBatch;
 
     /// For `readers`.
@@ -52,10 +48,10 @@ public final class Tracking {
     /// The oldest key first.
     private Map<Bytes, List<Tracker.Reader>> readers = new LinkedHashMap<>();
 
-    private final NavigableMap<Bytes, Broadcast> broadcasts = new TreeMap<>(BY_BYTES);
+    private final NavigableMap<Bytes, Broadcast> broadcasts = new TreeMap<>();
 
     /// Those with changes in this turn.
-    private final Map<Bytes, Broadcast> changedBroadcasts = new TreeMap<>(BY_BYTES);
+    private final Map<Bytes, Broadcast> changedBroadcasts = new TreeMap<>();
 
     private final Set<Tracker> trackers = new HashSet<>();
     private final Set<Tracker> waiting = new LinkedHashSet<>();
@@ -69,7 +65,7 @@ public final class Tracking {
     /// Clients with an interest in the same beginning, and the keys that have changed in this turn with the client that has changed them.
     private static final class Broadcast {
         final Set<Tracker> members = new LinkedHashSet<>();
-        final Map<Bytes, Author> changed = new TreeMap<>(BY_BYTES);
+        final Map<Bytes, Author> changed = new TreeMap<>();
 
         /// Whether `changed` is incomplete for lack of memory.
         boolean overflowed;

@@ -93,4 +93,8 @@ final class DistanceHeap {
     private long turned(long item) {
         return farthestFirst ? ~item : item;
     }
+
+    long heapBytes() {
+        return (long) Long.BYTES * items.length;
+    }
 }

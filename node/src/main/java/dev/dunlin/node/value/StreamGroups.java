@@ -9,7 +9,6 @@ import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.OrderedTree.Tie;
-import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -148,11 +147,36 @@ public final class StreamGroups {
         if (table == Allocator.NULL || tables.size(table) == 0) {
             return NOTHING;
         }
-        Integer[] refs = new Integer[tables.size(table)];
+        int[] refs = new int[tables.size(table)];
         int[] count = {0};
         tables.forEach(table, ref -> refs[count[0]++] = ref);
-        Arrays.sort(refs, this::compareNames);
-        return Arrays.stream(refs).mapToInt(Integer::intValue).toArray();
+        // A heapsort, because the library sorts only boxed numbers with a comparator, and they take
+        // six times the memory.
+        for (int parent = refs.length / 2 - 1; parent >= 0; parent--) {
+            sink(refs, parent, refs[parent], refs.length);
+        }
+        for (int end = refs.length - 1; end > 0; end--) {
+            int last = refs[end];
+            refs[end] = refs[0];
+            sink(refs, 0, last, end);
+        }
+        return refs;
+    }
+
+    /// Puts `ref` into the heap in the first `size` places, at `from` or below.
+    private void sink(int[] refs, int from, int ref, int size) {
+        int at = from;
+        for (int child = 2 * at + 1; child < size; child = 2 * at + 1) {
+            if (child + 1 < size && compareNames(refs[child], refs[child + 1]) < 0) {
+                child++;
+            }
+            if (compareNames(ref, refs[child]) >= 0) {
+                break;
+            }
+            refs[at] = refs[child];
+            at = child;
+        }
+        refs[at] = ref;
     }
 
     private int compareNames(int left, int right) {

@@ -288,4 +288,13 @@ public final class VectorSearch {
     private long id(long item) {
         return Memory.getLong(content(DistanceHeap.ref(item)) + VectorLayout.ID);
     }
+
+    /// {@return about what the search takes of the Java heap so far}
+    public long heapBytes() {
+        return (long) Integer.BYTES * seen.length
+                + (long) Long.BYTES * near.length
+                + open.heapBytes()
+                + found.heapBytes()
+                + 2L * vectorBytes;
+    }
 }

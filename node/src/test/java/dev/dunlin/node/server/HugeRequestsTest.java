@@ -41,7 +41,7 @@ class HugeRequestsTest {
     private static final long SECONDS = Long.getLong("huge.seconds", 60);
     private static final String ONLY = System.getProperty("huge.only", ".*");
     private static final int STEP_SECONDS_MAX = 120;
-    private static final int ELEMENTS = SECONDS > 60 ? 400_000 : 60_000;
+    private static final int ELEMENTS = SECONDS > 600 ? 400_000 : 60_000;
     private static final List<Size> SIZES = List.of(Size.values());
     private static final long USED_BYTES_MAX = 600 << 20;
     private static final List<String> JVM =
@@ -58,6 +58,20 @@ class HugeRequestsTest {
     /// These may never answer, so their clients are left waiting.
     private static final Set<String> WAITING =
             Set.of("wait", "waitaof", "sync", "psync", "monitor");
+
+    /// A read or a save merges the nodes of a t-digest on that node alone, as in RedisBloom, so the bytes of two equal ones differ.
+    private static final String DELETE_T_DIGESTS =
+            """
+            for _, database in ipairs({0, 1, 2, 7}) do
+              redis.call('select', database)
+              local cursor = '0'
+              repeat
+                local found = redis.call('scan', cursor, 'count', 1000, 'type', 'TDIS-TYPE')
+                cursor = found[1]
+                for _, key in ipairs(found[2]) do redis.call('del', key) end
+              until cursor == '0'
+            end
+            """;
 
     @TempDir private Path dir;
 
@@ -141,7 +155,7 @@ class HugeRequestsTest {
         return Flood.reading(primary().port());
     }
 
-    /// Runs each command once, with crowds in between. Most requests of the first round are cheap, so that a short run reaches all commands.
+    /// Runs each command once, with crowds in between. A short run makes most requests cheap, so that it reaches all commands.
     private void runRound(int round, long deadlineNs) {
         List<Command> order =
                 new ArrayList<>(commands.stream().filter(row -> row.name().matches(ONLY)).toList());
@@ -154,10 +168,8 @@ class HugeRequestsTest {
                         && (round == 0 || System.nanoTime() < deadlineNs);
                 i++) {
             if (i < order.size()) {
-                boolean cheap = round == 0 && random.nextInt(3) > 0;
-                run(
-                        order.get(i),
-                        cheap ? Size.NUMBERS : SIZES.get(random.nextInt(SIZES.size())));
+                boolean cheap = SECONDS <= 60 && round == 0 && random.nextInt(3) > 0;
+                run(order.get(i), cheap ? Size.NUMBERS : SIZES.get(random.nextInt(SIZES.size())));
             }
             if (i % 25 == 0 && !crowds.isEmpty()) {
                 Map.Entry<String, Runnable> crowd = crowds.removeLast();
@@ -315,6 +327,7 @@ class HugeRequestsTest {
                     waiting.forEach(Flood::close);
                     waiting.clear();
                     ServerProcess replica = nodes.getLast();
+                    client().add(List.of("EVAL", DELETE_T_DIGESTS, "0")).finish();
                     // Keys may expire between the two digests.
                     TestNodes.await(
                             "the replica has the primary's data",
@@ -324,7 +337,7 @@ class HugeRequestsTest {
                                             && replica.info("master_repl_offset")
                                                     .equals(primary().info("master_repl_offset"))
                                             && digest(replica).equals(digest(primary())));
-                    return "";
+                    return addTDigests(client().add("SELECT 7")).finish();
                 });
     }
 
@@ -356,7 +369,21 @@ class HugeRequestsTest {
                         "LOAD",
                         "REPLACE",
                         "#!lua name=echo\nredis.register_function{function_name='echo', flags={'no-writes'}, callback=function(keys, args) return args end}"));
-        return c.finish();
+        return addTDigests(c).finish();
+    }
+
+    private static Flood addTDigests(Flood c) {
+        for (String size : List.of("small", "many", "long")) {
+            c.add(
+                    "TDIGEST.CREATE tdigest:"
+                            + size
+                            + (size.equals("long") ? " COMPRESSION 50000" : ""));
+            c.add(
+                    "TDIGEST.ADD tdigest:" + size,
+                    size.equals("small") ? 10 : 20_000,
+                    Integer::toString);
+        }
+        return c;
     }
 
     private static void fill(Flood c, String size, int batches, int each, String padding) {
@@ -367,7 +394,7 @@ class HugeRequestsTest {
         c.add("CF.RESERVE cf" + key + " " + (padding.isEmpty() ? count : 5_000_000));
         c.add("CMS.INITBYDIM cms" + key + " " + count + " 5");
         c.add("TOPK.RESERVE topk" + key + " " + Math.min(count, 500));
-        c.add("TDIGEST.CREATE tdigest" + key);
+
         c.add("XGROUP CREATE stream" + key + " group 0 MKSTREAM");
         for (int batch = 0; batch < batches; batch++) {
             int first = batch * each;
@@ -382,7 +409,7 @@ class HugeRequestsTest {
             if (batch < 6) {
                 c.add("PFADD hyperloglog" + key, each, Integer::toString);
                 c.add("TOPK.ADD topk" + key, each, i -> (first + i) + padding);
-                c.add("TDIGEST.ADD tdigest" + key, each, Integer::toString);
+
                 c.addEach(
                         each / 10 + 1,
                         i ->
@@ -461,6 +488,38 @@ class HugeRequestsTest {
         all.put(
                 "crowd stops halfway",
                 () -> crowd(300, c -> c.addRaw("*900000\r\n" + "$1\r\nx\r\n".repeat(20_000))));
+        all.put(
+                "crowd searches",
+                () -> {
+                    restoreValues(List.of("vector:many"));
+                    crowd(
+                            1000,
+                            c ->
+                                    c.add(
+                                            "VSIM vector:many VALUES 4 1 2 3 4 COUNT 1000 EF 100000 FILTER .a"
+                                                    + "+1".repeat(2000)));
+                });
+        all.put(
+                "one drops streams",
+                () ->
+                        client().add(
+                                        List.of(
+                                                "EVAL",
+                                                "for i = 1, ARGV[1] do redis.call('xadd', 's', '1-1', 'f', 'v') redis.call('del', 's') end",
+                                                "0",
+                                                Integer.toString(keys)))
+                                .finish());
+        all.put(
+                "one has equal hashes",
+                () ->
+                        client().addEach(
+                                        50_000,
+                                        i ->
+                                                "WATCH "
+                                                        + Integer.toBinaryString(i + (1 << 16))
+                                                                .replace("0", "Aa")
+                                                                .replace("1", "BB"))
+                                .finish());
         all.put("one watches", () -> client().addEach(keys, i -> "WATCH w" + i).finish());
         all.put(
                 "one subscribes",

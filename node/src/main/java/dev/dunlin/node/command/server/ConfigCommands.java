@@ -17,6 +17,7 @@ import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.HelpText;
 import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.command.TextGlob;
+import dev.dunlin.node.command.WorkLimit;
 import dev.dunlin.node.config.ConfigRewrite;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Setting;
@@ -45,6 +46,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: handlers run on the node's loop. CONFIG REWRITE blocks it until the file is written, as in Redis.
 public final class ConfigCommands {
+    /// CONFIG GET compares each pattern with the names of all directives.
+    private static final int STEPS_FOR_EACH_PATTERN = 100_000;
+
     private static final RespError NO_FILE =
             RespError.of("ERR The server is running without a config file");
 
@@ -77,6 +81,7 @@ public final class ConfigCommands {
 
     private static void get(CommandContext ctx, Args args, ReplyWriter reply) {
         Settings settings = ctx.services().settings();
+        WorkLimit.requireSteps(ctx, (double) args.count() * STEPS_FOR_EACH_PATTERN);
         Map<String, Setting<?>> found = new LinkedHashMap<>();
         for (int i = 2; i < args.count(); i++) {
             String pattern = args.text(i);

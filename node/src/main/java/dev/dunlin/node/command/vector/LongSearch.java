@@ -32,6 +32,12 @@ final class LongSearch implements ClientWait {
     private int tries = 1;
     private boolean cancelled;
 
+    /// What is charged to the client.
+    private long heapBytes;
+
+    /// What the key, the vector and the parsed filter take.
+    private final long requestBytes;
+
     private LongSearch(
             CommandContext ctx, Args args, SimilarityCommand command, VectorSearch search) {
         this.ctx = ctx;
@@ -40,6 +46,27 @@ final class LongSearch implements ClientWait {
         this.key = args.copy(1);
         this.command = command;
         this.search = search;
+        this.requestBytes = requestBytes(args);
+    }
+
+    private static long requestBytes(Args args) {
+        long bytes = 0;
+        for (int i = 1; i < args.count(); i++) {
+            bytes +=
+                    args.bytes(i)
+                            * (args.is(i - 1, "filter") ? (long) VectorFilter.PARSED_BYTES : 1);
+        }
+        return bytes;
+    }
+
+    /// {@return whether the client may keep the search until a later turn} If not, it must be finished at once.
+    static boolean hasRoom(CommandContext ctx, Args args, VectorSearch search) {
+        return ctx.client().heap().hasRoom(requestBytes(args) + search.heapBytes());
+    }
+
+    private void charge(long bytes) {
+        client.heap().charge(bytes - heapBytes);
+        heapBytes = bytes;
     }
 
     /// Continues a search, which must be the last that has begun, and blocks its client.
@@ -51,6 +78,7 @@ final class LongSearch implements ClientWait {
             VectorSearch search) {
         set.keep();
         var later = new LongSearch(ctx, args, command, search);
+        later.charge(later.requestBytes + search.heapBytes());
         later.client.block(later);
         ctx.services().after(0, later::advance);
     }
@@ -58,6 +86,7 @@ final class LongSearch implements ClientWait {
     @Override
     public void cancel() {
         cancelled = true;
+        charge(0);
     }
 
     /// {@return the set as it is now, or null if it is gone or another one}
@@ -84,8 +113,12 @@ final class LongSearch implements ClientWait {
             }
             done =
                     command.advance(
-                            search, tries > TRIES ? Long.MAX_VALUE : SimilarityCommand.slice(set));
+                            search,
+                            tries > TRIES || !client.heap().hasRoom(0)
+                                    ? Long.MAX_VALUE
+                                    : SimilarityCommand.slice(set));
         }
+        charge(done ? 0 : requestBytes + search.heapBytes());
         if (done) {
             client.link().endWait(this::finish);
         } else {

@@ -81,7 +81,9 @@ final class SimilarityCommand {
         command.readOptions(args, vector.end());
         VectorSearch search = command.begin(set);
         boolean inOnePiece = command.noThread || !ctx.mayBlock();
-        if (command.advance(search, inOnePiece ? Long.MAX_VALUE : slice(set))) {
+        if (command.advance(search, inOnePiece ? Long.MAX_VALUE : slice(set))
+                || (!LongSearch.hasRoom(ctx, args, search)
+                        && command.advance(search, Long.MAX_VALUE))) {
             command.write(set, search, reply);
         } else {
             LongSearch.continueLater(ctx, args, set, command, search);

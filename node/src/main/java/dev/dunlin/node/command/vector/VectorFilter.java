@@ -29,7 +29,7 @@ final class VectorFilter {
             RespError.of("ERR FILTER needs more of the Java heap than is free; raise DUNLIN_HEAP");
 
     /// What a byte of an expression or attribute may take once it is parsed, as in `[1,1,1]`.
-    private static final int PARSED_BYTES = 24;
+    static final int PARSED_BYTES = 24;
 
     /// How many bytes or terms are handled between two readings of the clock.
     private static final int WORK_PER_CHECK = 1 << 16;
