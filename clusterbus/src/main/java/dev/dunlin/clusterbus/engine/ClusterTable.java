@@ -284,6 +284,17 @@ final class ClusterTable {
         return max;
     }
 
+    /// {@return the other nodes that may have data of this primary's slots: its replicas, former primaries, and their replicas}
+    List<Node> shardPeers() {
+        var peers = new ArrayList<Node>();
+        for (Node node : ordered) {
+            if (node.primary == myself || (node != myself && node.head().slotCount() == 0 && node.shardId.equals(myself.shardId))) {
+                peers.add(node);
+            }
+        }
+        return peers;
+    }
+
     /// {@return the primary that has replaced `primary` in its shard, or null}
     @Nullable Node successorOf(Node primary) {
         for (Node node : nodes()) {

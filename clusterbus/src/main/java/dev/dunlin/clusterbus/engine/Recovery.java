@@ -5,7 +5,6 @@ import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.MessageFlags;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Decides whether a primary that has restarted keeps its slots (ADR 32).
@@ -54,7 +53,7 @@ final class Recovery {
         }
         Node newest = null;
         Node awaited = null;
-        List<Node> members = members();
+        List<Node> members = core.table.shardPeers();
         for (Node member : members) {
             if (isAhead(member)
                     && !member.has(NodeFlags.PFAIL | NodeFlags.FAIL)
@@ -74,21 +73,6 @@ final class Recovery {
             // nodes.conf may be older than the first replica, which gets this long to show up.
             resume();
         }
-    }
-
-    /// {@return the other nodes that may have data of our slots: our replicas, former primaries, and their replicas}
-    private List<Node> members() {
-        Node myself = core.myself();
-        var members = new ArrayList<Node>();
-        for (Node node : core.table.nodes()) {
-            if (node.primary == myself
-                    || (node.shardId.equals(myself.shardId)
-                            && node.head().slotCount() == 0
-                            && node != myself)) {
-                members.add(node);
-            }
-        }
-        return members;
     }
 
     /// A replica that has not noticed the end of its link may have applied more than it reports.
@@ -185,7 +169,7 @@ final class Recovery {
     }
 
     private void resume() {
-        for (Node member : members()) {
+        for (Node member : core.table.shardPeers()) {
             if (isAhead(member) || !hasAnswered(member)) {
                 core.warn(
                         "serving again without a node that may have newer data node="

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.dunlin.clusterbus.engine.VoteRules.Ballot;
 import dev.dunlin.clusterbus.engine.VoteRules.Denial;
 import dev.dunlin.clusterbus.engine.VoteRules.Incumbent;
@@ -35,12 +37,8 @@ final class Voting {
         Node primary = candidate.isReplica() ? candidate.primary : null;
         boolean forced = header.messageFlags().isForceAck();
         Node newerOwner = ownership.newerOwner(header.slots(), null, header.configEpoch());
-        if (primary != null
-                && header.slots().isEmpty()
-                && !core.table.claimedSlots(primary).isEmpty()) {
-            // It follows a new primary whose claim it has not heard. It would leave its shard with
-            // stale keys and no slots.
-            newerOwner = primary;
+        if (newerOwner == null && primary != null && header.slots().isEmpty()) {
+            newerOwner = ownerInShardOf(primary);
         }
         var ballot =
                 new Ballot(
@@ -88,6 +86,13 @@ final class Voting {
                 && header.configEpoch() >= sender.votedEpoch) {
             sender.settleVote();
         }
+    }
+
+    /// {@return the node that has the slots of `primary`'s shard, or null} A candidate that claims none of them has missed a failover.
+    /// If it won, it would leave its shard with stale keys and no slots.
+    private @Nullable Node ownerInShardOf(Node primary) {
+        Node head = primary.head();
+        return core.table.claimedSlots(head).isEmpty() ? core.table.successorOf(head) : head;
     }
 
     private Incumbent incumbent(Node primary) {

@@ -163,7 +163,7 @@ final class WriteLease {
 
     /// Works the lease out again from what was confirmed.
     void settle() {
-        if (!core.myself().replicas.isEmpty()) {
+        if (!isAlone()) {
             aloneSinceMs = NEVER;
         } else if (aloneSinceMs == NEVER) {
             aloneSinceMs = core.nowMs;
@@ -173,6 +173,12 @@ final class WriteLease {
             view = next;
             core.outbox.changed();
         }
+    }
+
+    /// Right after an election, the siblings and the old primary have not said yet that they follow us.
+    private boolean isAlone() {
+        Node myself = core.myself();
+        return myself.isPrimary() && myself.replicas.isEmpty() && core.table.shardPeers().stream().allMatch(peer -> peer.isPrimary() && peer.isFailed());
     }
 
     private WriteLeaseView decide() {
