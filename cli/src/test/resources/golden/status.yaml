@@ -20,6 +20,9 @@ status:
     keys: 12
     usedMemoryBytes: 1572864
     version: 7.0.15
+    maxMemoryBytes: 1073741824
+    maxMemoryPolicy: allkeys-lru
+    evictedKeys: 7
   - id: 2222222222222222222222222222222222222222
     address: 127.0.0.1:7004
     role: replica

@@ -77,16 +77,18 @@ final class StatusView {
         Table least = few.without("ID", "ROLE", "SLOTS");
         // Commands take a node's name as well as its id, replicas stand under their primary, and
         // COUNT says how many slots there are.
-        return Stream.of(all, all.without("ID"), few.without("ID"), few.without("ID", "ROLE"))
+        return Stream.of(
+                        all, all.without("ID"), few.without("ID"), few.without("ID", "ROLE"), least)
                 .filter(table -> columns <= 0 || table.width() <= columns)
                 .findFirst()
-                .orElse(least);
+                .orElse(least.without("LIMIT", "EVICTED"));
     }
 
     private static Table nodes(List<Node> nodes, int rangesMax) {
         var table =
                 new Table(
-                        "NODE", "ROLE", "ID", "HEALTH", "COUNT", "SLOTS", "KEYS", "MEMORY", "LAG");
+                        "NODE", "ROLE", "ID", "HEALTH", "COUNT", "SLOTS", "KEYS", "MEMORY", "LAG",
+                        "LIMIT", "EVICTED");
         for (Node node : nodes) {
             boolean primary = node.getRole() == NodeRole.NODE_ROLE_PRIMARY;
             table.row(
@@ -98,7 +100,9 @@ final class StatusView {
                     primary ? Words.rangesShort(node.getSlotsList(), rangesMax) : "",
                     node.hasKeys() ? node.getKeys() : "-",
                     node.hasUsedMemoryBytes() ? Words.bytes(node.getUsedMemoryBytes()) : "-",
-                    lag(node));
+                    lag(node),
+                    limit(node),
+                    node.hasEvictedKeys() ? node.getEvictedKeys() : "-");
         }
         return table;
     }
@@ -110,6 +114,13 @@ final class StatusView {
         return hostname.isEmpty()
                 ? node.getHost() + ":" + node.getPort()
                 : dot < 0 ? hostname : hostname.substring(0, dot);
+    }
+
+    private static String limit(Node node) {
+        if (!node.hasMaxMemoryBytes()) {
+            return "-";
+        }
+        return node.getMaxMemoryBytes() == 0 ? "none" : Words.bytes(node.getMaxMemoryBytes());
     }
 
     private static String lag(Node node) {

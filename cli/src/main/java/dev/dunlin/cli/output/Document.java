@@ -117,6 +117,11 @@ public final class Document {
             map.put("usedMemoryBytes", node.getUsedMemoryBytes());
             map.put("version", node.getVersion());
         }
+        if (node.hasMaxMemoryBytes()) {
+            map.put("maxMemoryBytes", node.getMaxMemoryBytes());
+            map.put("maxMemoryPolicy", node.getMaxMemoryPolicy());
+            map.put("evictedKeys", node.getEvictedKeys());
+        }
         if (node.hasReplicationLinkUp()) {
             map.put("replicationLinkUp", node.getReplicationLinkUp());
         }

@@ -56,6 +56,9 @@ class ViewTest {
                                 .setConfigEpoch(1)
                                 .setKeys(12)
                                 .setUsedMemoryBytes(1_572_864)
+                                .setMaxMemoryBytes(1 << 30)
+                                .setMaxMemoryPolicy("allkeys-lru")
+                                .setEvictedKeys(7)
                                 .setVersion("7.0.15"))
                 .addNodes(
                         Node.newBuilder()

@@ -169,6 +169,8 @@ abstract class LocalClusterContract {
             assertThat(refused.err())
                     .contains(target + " would use about", "16.0 MiB", "next: raise maxmemory");
 
+            assertThat(cluster.status().findValuesAsText("maxMemoryBytes")).contains("16777216");
+            assertThat(cluster.status().findValuesAsText("evictedKeys")).containsOnly("0");
             // The source's other keys are small, whatever its average says.
             cluster.ok(
                     "reshard",

@@ -288,7 +288,10 @@ final class ClusterTable {
     List<Node> shardPeers() {
         var peers = new ArrayList<Node>();
         for (Node node : ordered) {
-            if (node.primary == myself || (node != myself && node.head().slotCount() == 0 && node.shardId.equals(myself.shardId))) {
+            if (node.primary == myself
+                    || (node != myself
+                            && node.head().slotCount() == 0
+                            && node.shardId.equals(myself.shardId))) {
                 peers.add(node);
             }
         }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.dunlin.clusterbus.engine.VoteRules.Ballot;
 import dev.dunlin.clusterbus.engine.VoteRules.Denial;
 import dev.dunlin.clusterbus.engine.VoteRules.Incumbent;
@@ -11,6 +9,7 @@ import dev.dunlin.clusterbus.engine.VoteRules.Voter;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.FailoverAuthAck;
+import org.jspecify.annotations.Nullable;
 
 /// Answers vote requests: gathers the facts for [VoteRules], and saves a granted vote before it is sent.
 final class Voting {

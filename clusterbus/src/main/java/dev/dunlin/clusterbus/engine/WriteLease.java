@@ -178,7 +178,10 @@ final class WriteLease {
     /// Right after an election, the siblings and the old primary have not said yet that they follow us.
     private boolean isAlone() {
         Node myself = core.myself();
-        return myself.isPrimary() && myself.replicas.isEmpty() && core.table.shardPeers().stream().allMatch(peer -> peer.isPrimary() && peer.isFailed());
+        return myself.isPrimary()
+                && myself.replicas.isEmpty()
+                && core.table.shardPeers().stream()
+                        .allMatch(peer -> peer.isPrimary() && peer.isFailed());
     }
 
     private WriteLeaseView decide() {

@@ -134,6 +134,9 @@ final class ProtoMapper {
         if (report.isPresent()) {
             message.setKeys(keys(report.get()))
                     .setUsedMemoryBytes(report.get().number("used_memory", 0))
+                    .setMaxMemoryBytes(report.get().number("maxmemory", 0))
+                    .setMaxMemoryPolicy(report.get().info().getOrDefault("maxmemory_policy", ""))
+                    .setEvictedKeys(report.get().number("evicted_keys", 0))
                     .setVersion(report.get().info().getOrDefault("redis_version", ""));
             if (!node.isPrimary()) {
                 message.setReplicationLinkUp(
