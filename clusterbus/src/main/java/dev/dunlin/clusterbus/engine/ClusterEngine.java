@@ -185,6 +185,7 @@ public final class ClusterEngine {
             manualFailover.tick();
             replicaMigration.tick();
             imports.tick();
+            strayKeys.tick(lease.view().confirmedSinceMs());
         }
         if (views.isDue()) {
             core.outbox.changed();

@@ -105,7 +105,7 @@ final class SlotOwnership {
             }
             core.topologyChanged();
         }
-        afterwards(claimant, epoch, head, lostByHead.build());
+        afterwards(claimant, epoch, head, lostByHead.build(), wasReplica);
     }
 
     /// {@return those of `slots` that a replaced or restarted primary may still win under `epoch`}
@@ -161,7 +161,7 @@ final class SlotOwnership {
         }
     }
 
-    private void afterwards(Node claimant, long epoch, Node head, SlotSet lost) {
+    private void afterwards(Node claimant, long epoch, Node head, SlotSet lost, boolean wasReplica) {
         Node myself = core.myself();
         boolean sameShard = ClusterTable.sameShard(claimant, myself);
         boolean followWinner =
@@ -183,15 +183,19 @@ final class SlotOwnership {
                         ? core.table.successorOf(head)
                         : null;
         if (successor != null) {
-            // The keys of its slots were dropped when it took them.
-            roles.replicate(successor, true);
+            roles.replicate(successor, myself.isPrimary() && !strayKeys.keepsKeysOfSuccessor());
         } else if (followWinner || followNewer) {
             if (myself.primary != claimant) {
                 roles.replicate(claimant);
             }
         } else if (!lost.isEmpty() && head == myself && myself.isPrimary()) {
-            core.outbox.host(new Effect.DropSlotKeys(lost));
-        } else if (!lost.isEmpty()) {
+            if (sameShard && wasReplica) {
+ strayKeys.lostToSuccessor(lost);
+ } else {
+ core.outbox.host(new Effect.DropSlotKeys(lost));
+ }
+        }
+        if (!lost.isEmpty() && !sameShard && myself.isReplica()) {
             strayKeys.lostByPrimary(lost);
         }
     }

@@ -7,19 +7,23 @@ import dev.dunlin.clusterbus.model.SlotSet;
 ///
 /// - Keys from a file are deleted unless the slot is marked as importing. The file is older than the slot's migration, and the
 ///   keys may have been changed or deleted since.
-/// - The same holds for a replica whose primary lost the slot while replication was down.
+/// - The same holds for a former primary that has not synced since, and for a replica whose primary lost the slot while
+///   replication was down.
 /// - Any other keys of a replica were being imported by its primary, so the slot is marked as importing.
 /// - Slots without an owner are taken only if no other node has slots. That is how a data set gets into a new cluster.
 final class StrayKeys {
     private final Core core;
 
-    /// Whether the data is as it was loaded, without the primary's later deletions.
-    private boolean fromFile = true;
+    /// Whether the data is as it was loaded, or as this node had it when it was a primary, so that it lacks later deletions.
+    private boolean unsynced = true;
 
     /// Slots that our primary has lost, and whose keys it may not have deleted here yet.
     private SlotSet lost = SlotSet.EMPTY;
 
     private long lostAtMs;
+
+    /// Slots that our former replica has taken while we still have others.
+    private SlotSet withSuccessor = SlotSet.EMPTY;
 
     StrayKeys(Core core) {
         this.core = core;
@@ -30,15 +34,38 @@ final class StrayKeys {
         lostAtMs = core.nowMs;
     }
 
+    /// Our other slots have probably been migrated since, and we will follow the successor when we hear of that. It may then need
+    /// our data, so we keep it unless a majority lets us go on as a primary.
+    void lostToSuccessor(SlotSet slots) {
+        withSuccessor = withSuccessor.union(slots);
+        lostAtMs = core.nowMs;
+    }
+
+    boolean keepsKeysOfSuccessor() {
+        return !withSuccessor.isEmpty();
+    }
+
+    /// @param leaseSinceMs when the majority confirmed our lease
+    void tick(long leaseSinceMs) {
+        if (core.myself().isReplica()) {
+            withSuccessor = SlotSet.EMPTY;
+        } else if (keepsKeysOfSuccessor() && leaseSinceMs > lostAtMs) {
+            core.outbox.host(new Effect.DropSlotKeys(withSuccessor));
+            withSuccessor = SlotSet.EMPTY;
+        }
+    }
+
     /// The host has reported a new [Core#status].
     void statusChanged() {
         if (core.status.link() == HostStatus.Link.UP) {
-            fromFile = false;
+            unsynced = false;
             if (core.status.sinceMs() > lostAtMs + core.config.nodeTimeoutMs()) {
                 lost = SlotSet.EMPTY;
-            }
-        }
-    }
+ }
+ } else if (core.myself().isReplica() && core.status.link() == HostStatus.Link.NEVER_SYNCED) {
+ unsynced = true;
+ }
+ }
 
     /// Our data set has keys in `slots`.
     void found(SlotSet slots) {
@@ -56,7 +83,7 @@ final class StrayKeys {
             if (owner == null && newCluster) {
                 core.table.bind(slot, myself);
                 changed();
-            } else if (owner == null || fromFile || lost.contains(slot)) {
+            } else if (owner == null || unsynced || lost.contains(slot)) {
                 stale.add(slot);
             } else {
                 core.table.importing.put(slot, owner);
@@ -68,7 +95,7 @@ final class StrayKeys {
             core.warn("deleting stale keys of slots that this node does not own slots=" + dropped);
             core.outbox.host(new Effect.DropSlotKeys(dropped));
         }
-        fromFile = false;
+        unsynced = false;
         lost = SlotSet.EMPTY;
     }
 

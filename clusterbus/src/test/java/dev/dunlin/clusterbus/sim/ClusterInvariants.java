@@ -287,7 +287,7 @@ final class ClusterInvariants {
                             .toArray(SimNode[]::new));
             return;
         }
-        cluster.data.elected(node);
+        cluster.data.elected(node, primary);
         if (manualCandidates.contains(node.index)) {
             check(
                     primary == null
