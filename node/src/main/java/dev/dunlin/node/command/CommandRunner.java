@@ -367,21 +367,25 @@ public final class CommandRunner {
             throw e;
         }
         ctx.ended(command, args);
-        if (client.tracker() != null) {
-            ctx.track(command, args);
+        try {
+            if (client.tracker() != null) {
+                ctx.track(command, args);
+            }
+            timing.ended(client, command, args, alone, startNs, reply, mark, ctx.nowMs());
+            if (!again && !ctx.monitors().isEmpty()) {
+                ctx.monitors().show(client, command, args, ctx.nowMs());
+            }
+        } finally {
+            // The data has changed, whatever happens to those who only watch.
+            ranMessage = listening && effects.isMessage();
+            if (listening) {
+                log(client, args, ctx.dirty() != dirtyBefore);
+            }
+            if (ranMessage && !inTransaction) {
+                log.appendMessage(args);
+            }
+            effects.clear();
         }
-        timing.ended(client, command, args, alone, startNs, reply, mark, ctx.nowMs());
-        if (!again && !ctx.monitors().isEmpty()) {
-            ctx.monitors().show(client, command, args, ctx.nowMs());
-        }
-        ranMessage = listening && effects.isMessage();
-        if (listening) {
-            log(client, args, ctx.dirty() != dirtyBefore);
-        }
-        if (ranMessage && !inTransaction) {
-            log.appendMessage(args);
-        }
-        effects.clear();
     }
 
     /// Refuses a command before it changes anything, unless the primary has sent it.

@@ -466,7 +466,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
 
     @Override
     public Shutdown shutdown() {
-        throw new UnsupportedOperationException("the harness is closed by its owner");
+        return new NoShutdown();
     }
 
     @Override

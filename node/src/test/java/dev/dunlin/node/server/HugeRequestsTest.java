@@ -47,6 +47,8 @@ class HugeRequestsTest {
     private static final List<String> JVM =
             List.of(
                     "-Xmx64m",
+// With the first compiler alone, DEBUG DIGEST of this data takes a minute.
+"-XX:TieredStopAtLevel=4",
                     "-XX:+UseSerialGC",
                     "-XX:MaxDirectMemorySize=1g",
                     "-XX:+ExitOnOutOfMemoryError");

@@ -150,7 +150,8 @@ public final class ConfigCommands {
 
     private static void secretValues(Args args, BitSet secrets) {
         for (int i = 2; i + 1 < args.count(); i += 2) {
-            if (SECRETS.contains(args.text(i).toLowerCase(Locale.ROOT))) {
+            int name = i;
+            if (SECRETS.stream().anyMatch(secret -> args.is(name, secret))) {
                 // With an odd number of words, the password probably has a space in it.
                 secrets.set(i + 1, args.count() % 2 == 0 ? i + 2 : args.count());
             }
