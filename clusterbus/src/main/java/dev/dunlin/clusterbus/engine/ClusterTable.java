@@ -318,11 +318,12 @@ final class ClusterTable {
     /// {@return whether `claimant`, which has been replaced or has restarted, is too late to take `slot` from its owner}
     boolean isLateClaim(Node claimant, int slot) {
         Node owner = owners[slot];
-        if (owner == null || notClaimed.get(slot)) {
+        if (owner == null || notClaimed.get(slot) || owner.isReplica()) {
             return false;
         }
-        return (claimant.recoveringSinceMs != 0 && !sameShard(owner, claimant) && !owner.isFailed())
-                || isReplaced(claimant);
+        // Its own replicas accept the claim, so that none is elected without the slot.
+        boolean restarted = claimant.recoveringSinceMs != 0 && !sameShard(myself, claimant);
+        return (restarted && !sameShard(owner, claimant) && !owner.isFailed()) || isReplaced(claimant);
     }
 
     /// {@return whether both belong to one shard: by role as we know it, or by announced shard id}

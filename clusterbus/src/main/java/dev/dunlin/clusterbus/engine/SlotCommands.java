@@ -161,6 +161,8 @@ final class SlotCommands {
             core.outbox.saveAndSync();
         }
         if (target == myself && core.table.importing.remove(slot) != null) {
+            // The source forgets the slot next, so a power cut must not make us forget it too.
+            core.outbox.saveAndSync();
             // The new epoch is what lets our claim win over the source's, everywhere.
             if (!epochs.bump()) {
                 heartbeats.announceToAll();
