@@ -146,6 +146,8 @@ class LockedClusterTest {
                                 "CLUSTER SETSLOT %d IMPORTING %s\nASKING\nSET {b}1 one"
                                         .formatted(SLOT, cluster.call(node(1), "CLUSTER MYID"))))
                 .isEqualTo("OK\nOK\nOK");
+        // Without this mark the target's keys would count as stale.
+        assertThat(cluster.call(node(1), "CLUSTER SETSLOT %d MIGRATING %s".formatted(SLOT, cluster.call(node(2), "CLUSTER MYID")))).isEqualTo("OK");
         moveTo(node(2));
     }
 
