@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import java.util.regex.Pattern;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.Command;
@@ -61,19 +63,7 @@ class HugeRequestsTest {
     private static final Set<String> WAITING =
             Set.of("wait", "waitaof", "sync", "psync", "monitor");
 
-    /// A read or a save merges the nodes of a t-digest on that node alone, as in RedisBloom, so the bytes of two equal ones differ.
-    private static final String DELETE_T_DIGESTS =
-            """
-            for _, database in ipairs({0, 1, 2, 7}) do
-              redis.call('select', database)
-              local cursor = '0'
-              repeat
-                local found = redis.call('scan', cursor, 'count', 1000, 'type', 'TDIS-TYPE')
-                cursor = found[1]
-                for _, key in ipairs(found[2]) do redis.call('del', key) end
-              until cursor == '0'
-            end
-            """;
+    private static final Pattern BULK = Pattern.compile("\\$([^ \\]]*)");
 
     @TempDir private Path dir;
 
@@ -329,7 +319,7 @@ class HugeRequestsTest {
                     waiting.forEach(Flood::close);
                     waiting.clear();
                     ServerProcess replica = nodes.getLast();
-                    client().add(List.of("EVAL", DELETE_T_DIGESTS, "0")).finish();
+                    deleteTDigests();
                     // Keys may expire between the two digests.
                     TestNodes.await(
                             "the replica has the primary's data",
@@ -341,6 +331,23 @@ class HugeRequestsTest {
                                             && digest(replica).equals(digest(primary())));
                     return addTDigests(client().add("SELECT 7")).finish();
                 });
+    }
+
+    /// A read or a save merges the nodes of a t-digest on that node alone, as in RedisBloom, so the bytes of two equal ones differ.
+    /// No script does this, because the node may refuse one while its heap is full of what the crowds have left.
+    private void deleteTDigests() {
+        try (var client = new RawConnection(primary().port())) {
+            for (int database = 0; database < 16; database++) {
+                client.call("SELECT", Integer.toString(database));
+                String cursor = "0";
+                do {
+                    List<String> found = BULK.matcher(client.call("SCAN", cursor, "COUNT", "1000", "TYPE", "TDIS-TYPE"))
+                            .results().map(bulk -> bulk.group(1)).toList();
+                    cursor = found.getFirst();
+                    found.stream().skip(1).forEach(key -> assertThat(client.call("DEL", key)).startsWith(":"));
+                } while (!cursor.equals("0"));
+            }
+        }
     }
 
     private static String digest(ServerProcess node) {
