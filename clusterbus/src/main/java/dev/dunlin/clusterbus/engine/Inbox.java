@@ -288,6 +288,7 @@ final class Inbox {
         if (message instanceof Ping && link.id.inbound()) {
             membership.moved(sender, addressOf(link, header, sender.address.hostname()));
         }
+        sender.claimsSlots = !header.slots().isEmpty();
         boolean wasReplica = sender.isReplica();
         roles.heard(sender, header);
         voting.settle(sender, header);

@@ -69,6 +69,9 @@ final class Node implements Comparable<Node> {
     /// What its last heartbeat said about that offset; null unless it is a Dunlin replica of our shard.
     @Nullable HistoryExt history;
 
+    /// Whether its last heartbeat named any slots, as its own or as those of its primary.
+    boolean claimsSlots;
+
     /// When it last answered a ping of ours, 0 if it has not since we started.
     long answeredMs;
 
