@@ -138,7 +138,12 @@ class ArchitectureTest {
                     .because("a node may run inside a test, beside many others");
 
     private static final Set<String> HEAP_MEASURES =
-            Set.of("java.lang.Runtime.maxMemory", "java.lang.Runtime.totalMemory", "java.lang.Runtime.freeMemory", "java.lang.Runtime.gc", "java.lang.System.gc");
+            Set.of(
+                    "java.lang.Runtime.maxMemory",
+                    "java.lang.Runtime.totalMemory",
+                    "java.lang.Runtime.freeMemory",
+                    "java.lang.Runtime.gc",
+                    "java.lang.System.gc");
 
     @ArchTest
     static final ArchRule ONLY_THE_BUDGET_MEASURES_THE_HEAP =
@@ -146,9 +151,16 @@ class ArchitectureTest {
                     .that()
                     .resideOutsideOfPackage(ROOT + ".heap")
                     .should()
-                    .accessTargetWhere(describe("it measures or collects the Java heap",
-                            access -> HEAP_MEASURES.contains(access.getTargetOwner().getName() + "." + access.getName())))
-                    .because("fractions that each feature takes for itself do not add up: use HeapBudget or a HeapAccount");
+                    .accessTargetWhere(
+                            describe(
+                                    "it measures or collects the Java heap",
+                                    access ->
+                                            HEAP_MEASURES.contains(
+                                                    access.getTargetOwner().getName()
+                                                            + "."
+                                                            + access.getName())))
+                    .because(
+                            "fractions that each feature takes for itself do not add up: use HeapBudget or a HeapAccount");
 
     /// Everything that answers with the machine's date and time, which somebody may set at any moment.
     private static final Set<String> WALL_CLOCKS =

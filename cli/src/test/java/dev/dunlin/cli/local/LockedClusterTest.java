@@ -147,7 +147,12 @@ class LockedClusterTest {
                                         .formatted(SLOT, cluster.call(node(1), "CLUSTER MYID"))))
                 .isEqualTo("OK\nOK\nOK");
         // Without this mark the target's keys would count as stale.
-        assertThat(cluster.call(node(1), "CLUSTER SETSLOT %d MIGRATING %s".formatted(SLOT, cluster.call(node(2), "CLUSTER MYID")))).isEqualTo("OK");
+        assertThat(
+                        cluster.call(
+                                node(1),
+                                "CLUSTER SETSLOT %d MIGRATING %s"
+                                        .formatted(SLOT, cluster.call(node(2), "CLUSTER MYID"))))
+                .isEqualTo("OK");
         moveTo(node(2));
     }
 

@@ -323,7 +323,8 @@ final class ClusterTable {
         }
         // Its own replicas accept the claim, so that none is elected without the slot.
         boolean restarted = claimant.recoveringSinceMs != 0 && !sameShard(myself, claimant);
-        return (restarted && !sameShard(owner, claimant) && !owner.isFailed()) || isReplaced(claimant);
+        return (restarted && !sameShard(owner, claimant) && !owner.isFailed())
+                || isReplaced(claimant);
     }
 
     /// {@return whether both belong to one shard: by role as we know it, or by announced shard id}

@@ -78,7 +78,9 @@ final class Recovery {
     /// A replica that has not noticed the end of its link may have applied more than it reports. A former primary that still claims
     /// slots will follow us as soon as it hears who has them.
     private boolean hasAnswered(Node member) {
-        return member.answeredMs != 0 && (member.primary == core.myself() || !member.claimsSlots) && (member.history == null || !member.history.linkUp());
+        return member.answeredMs != 0
+                && (member.primary == core.myself() || !member.claimsSlots)
+                && (member.history == null || !member.history.linkUp());
     }
 
     private boolean isAhead(Node member) {

@@ -161,7 +161,8 @@ final class SlotOwnership {
         }
     }
 
-    private void afterwards(Node claimant, long epoch, Node head, SlotSet lost, boolean wasReplica) {
+    private void afterwards(
+            Node claimant, long epoch, Node head, SlotSet lost, boolean wasReplica) {
         Node myself = core.myself();
         boolean sameShard = ClusterTable.sameShard(claimant, myself);
         boolean followWinner =
@@ -190,10 +191,10 @@ final class SlotOwnership {
             }
         } else if (!lost.isEmpty() && head == myself && myself.isPrimary()) {
             if (sameShard && wasReplica) {
- strayKeys.lostToSuccessor(lost);
- } else {
- core.outbox.host(new Effect.DropSlotKeys(lost));
- }
+                strayKeys.lostToSuccessor(lost);
+            } else {
+                core.outbox.host(new Effect.DropSlotKeys(lost));
+            }
         }
         if (!lost.isEmpty() && !sameShard && myself.isReplica()) {
             strayKeys.lostByPrimary(lost);

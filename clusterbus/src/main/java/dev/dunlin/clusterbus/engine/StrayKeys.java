@@ -61,11 +61,12 @@ final class StrayKeys {
             unsynced = false;
             if (core.status.sinceMs() > lostAtMs + core.config.nodeTimeoutMs()) {
                 lost = SlotSet.EMPTY;
- }
- } else if (core.myself().isReplica() && core.status.link() == HostStatus.Link.NEVER_SYNCED) {
- unsynced = true;
- }
- }
+            }
+        } else if (core.myself().isReplica()
+                && core.status.link() == HostStatus.Link.NEVER_SYNCED) {
+            unsynced = true;
+        }
+    }
 
     /// Our data set has keys in `slots`.
     void found(SlotSet slots) {

@@ -152,7 +152,8 @@ final class DataInvariant {
     /// `node` was elected. A new replica may have synced before it heard the id of its shard, so that of `primary` counts too.
     void elected(SimNode node, @Nullable SimNode primary) {
         ShardId origin = histories.get(node.host.data.id());
-        if (!shardOf(node).equals(origin) && (primary == null || !shardOf(primary).equals(origin))) {
+        if (!shardOf(node).equals(origin)
+                && (primary == null || !shardOf(primary).equals(origin))) {
             throw cluster.failure("n" + node.index + " was elected without data of its shard");
         }
         if (node.config.replicaValidityFactor() == 0 && !node.host.hasSynced()) {

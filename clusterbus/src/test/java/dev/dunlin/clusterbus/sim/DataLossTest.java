@@ -150,24 +150,28 @@ class DataLossTest {
     }
 
     @Test
-    void givenAnIsolatedFormerPrimary_whenItsSuccessorMigratesASlotAndRestartsEmpty_thenItTakesOver() {
-        Seeds.forEachSeed(SEEDS, seed -> {
-            var cluster = start(seed, SimHost.Files.NONE);
-            SimNode successor = cluster.node(3);
-            Write replicated = successor.host.data.of(0);
-            cluster.isolate(cluster.node(0));
-            cluster.runUntil(successor::serves, 5, SECONDS);
-            SlotMigration.begin(cluster, DataSet.SLOTS.get(1), successor, cluster.node(1), 100);
-            cluster.runFor(3_000);
-            assertThat(cluster.serving(DataSet.SLOTS.get(1))).isSameAs(cluster.node(1));
-            cluster.kill(successor);
-            successor.host.loseFiles();
+    void
+            givenAnIsolatedFormerPrimary_whenItsSuccessorMigratesASlotAndRestartsEmpty_thenItTakesOver() {
+        Seeds.forEachSeed(
+                SEEDS,
+                seed -> {
+                    var cluster = start(seed, SimHost.Files.NONE);
+                    SimNode successor = cluster.node(3);
+                    Write replicated = successor.host.data.of(0);
+                    cluster.isolate(cluster.node(0));
+                    cluster.runUntil(successor::serves, 5, SECONDS);
+                    SlotMigration.begin(
+                            cluster, DataSet.SLOTS.get(1), successor, cluster.node(1), 100);
+                    cluster.runFor(3_000);
+                    assertThat(cluster.serving(DataSet.SLOTS.get(1))).isSameAs(cluster.node(1));
+                    cluster.kill(successor);
+                    successor.host.loseFiles();
 
-            cluster.healAll();
-            cluster.restart(successor);
+                    cluster.healAll();
+                    cluster.restart(successor);
 
-            assertKept(cluster, replicated);
-        });
+                    assertKept(cluster, replicated);
+                });
     }
 
     @Test

@@ -81,8 +81,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     private final BooleanSupplier tlsReplication;
     private final LongSupplier millisSinceLastTurn;
     private final ClusterBus bus;
-    private final MessagesWaiting messages =
-            new MessagesWaiting(HeapBudget.queueBytesMax());
+    private final MessagesWaiting messages = new MessagesWaiting(HeapBudget.queueBytesMax());
     private volatile HostStatus status;
 
     // Owned by the node's loop.

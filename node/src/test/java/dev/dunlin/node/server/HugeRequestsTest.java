@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import java.util.regex.Pattern;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.Command;
@@ -30,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,8 +48,8 @@ class HugeRequestsTest {
     private static final List<String> JVM =
             List.of(
                     "-Xmx64m",
-// With the first compiler alone, DEBUG DIGEST of this data takes a minute.
-"-XX:TieredStopAtLevel=4",
+                    // With the first compiler alone, DEBUG DIGEST of this data takes a minute.
+                    "-XX:TieredStopAtLevel=4",
                     "-XX:+UseSerialGC",
                     "-XX:MaxDirectMemorySize=1g",
                     "-XX:+ExitOnOutOfMemoryError");
@@ -341,10 +340,22 @@ class HugeRequestsTest {
                 client.call("SELECT", Integer.toString(database));
                 String cursor = "0";
                 do {
-                    List<String> found = BULK.matcher(client.call("SCAN", cursor, "COUNT", "1000", "TYPE", "TDIS-TYPE"))
-                            .results().map(bulk -> bulk.group(1)).toList();
+                    List<String> found =
+                            BULK.matcher(
+                                            client.call(
+                                                    "SCAN",
+                                                    cursor,
+                                                    "COUNT",
+                                                    "1000",
+                                                    "TYPE",
+                                                    "TDIS-TYPE"))
+                                    .results()
+                                    .map(bulk -> bulk.group(1))
+                                    .toList();
                     cursor = found.getFirst();
-                    found.stream().skip(1).forEach(key -> assertThat(client.call("DEL", key)).startsWith(":"));
+                    found.stream()
+                            .skip(1)
+                            .forEach(key -> assertThat(client.call("DEL", key)).startsWith(":"));
                 } while (!cursor.equals("0"));
             }
         }

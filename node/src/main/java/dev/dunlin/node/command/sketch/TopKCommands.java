@@ -106,8 +106,10 @@ public final class TopKCommands {
         }
         HeapRoom.require(value.heapBytesToAdd(itemBytes));
         // Each item is compared with all leaders, and may make all their names change places.
-        double nameBytes = value.nameBytes() + itemBytes * Math.min(1.0, (double) value.k() / args.count());
-        WorkLimit.requireSteps(ctx, args.count() * (value.depth() + value.k() / 2.0 + nameBytes / 64));
+        double nameBytes =
+                value.nameBytes() + itemBytes * Math.min(1.0, (double) value.k() / args.count());
+        WorkLimit.requireSteps(
+                ctx, args.count() * (value.depth() + value.k() / 2.0 + nameBytes / 64));
         return value;
     }
 
