@@ -283,6 +283,7 @@ final class FailoverElection {
         if (!manual) {
             Standing standing = standing(primary);
             rank = standing.rank();
+            tellSiblingsAhead(primary);
             startMs +=
                     standing.proven()
                             ? turn(primary) * turnMs()
@@ -306,6 +307,15 @@ final class FailoverElection {
         }
     }
 
+    /// A sibling that has restarted may not know yet that the primary has failed, and would lose its head start.
+    private void tellSiblingsAhead(Node primary) {
+        for (Node sibling : primary.replicas) {
+            if (!sibling.isMyself() && sibling.position().isAheadOf(core.position())) {
+                core.outbox.send(sibling.outbound, new Fail(headers.header(), primary.id()));
+            }
+        }
+    }
+
     private void adjust(Node primary) {
         if (manual) {
             return;
@@ -314,6 +324,7 @@ final class FailoverElection {
         if (standing.proven()) {
             startMs = Math.min(startMs, core.nowMs + turn(primary) * turnMs());
         } else if (standing.rank() != rank) {
+            tellSiblingsAhead(primary);
             long movedMs = startMs + (standing.rank() - rank) * RANK_DELAY_MS;
             // When a sibling drops out, those that are still ahead keep their head start.
             startMs =

@@ -71,6 +71,7 @@ final class SlotOwnership {
         }
         Node head = core.myself().head();
         var lostByHead = SlotSet.builder();
+        var lostByShard = SlotSet.builder();
         boolean rebound = false;
         table.confirmClaims(claimant, slots);
         SlotSet others = slots.minus(claimant.slots());
@@ -85,6 +86,9 @@ final class SlotOwnership {
                 case WON -> {
                     if (owner == head) {
                         lostByHead.add(slot);
+                    }
+                    if (owner != null && ClusterTable.sameShard(owner, head)) {
+                        lostByShard.add(slot);
                     }
                     openSlotLost(slot, claimant);
                     table.bind(slot, claimant);
@@ -104,6 +108,9 @@ final class SlotOwnership {
                 core.outbox.save();
             }
             core.topologyChanged();
+        }
+        if (rebound && core.myself().isReplica() && !ClusterTable.sameShard(claimant, head)) {
+            strayKeys.lostByShard(lostByShard.build());
         }
         afterwards(claimant, epoch, head, lostByHead.build(), wasReplica);
     }
@@ -195,9 +202,6 @@ final class SlotOwnership {
             } else {
                 core.outbox.host(new Effect.DropSlotKeys(lost));
             }
-        }
-        if (!lost.isEmpty() && !sameShard && myself.isReplica()) {
-            strayKeys.lostByPrimary(lost);
         }
     }
 

@@ -17,7 +17,7 @@ final class StrayKeys {
     /// Whether the data is as it was loaded, or as this node had it when it was a primary, so that it lacks later deletions.
     private boolean unsynced = true;
 
-    /// Slots that our primary has lost, and whose keys it may not have deleted here yet.
+    /// Slots that our shard has lost, and whose keys our primary may not have deleted here yet.
     private SlotSet lost = SlotSet.EMPTY;
 
     private long lostAtMs;
@@ -29,9 +29,11 @@ final class StrayKeys {
         this.core = core;
     }
 
-    void lostByPrimary(SlotSet slots) {
-        lost = lost.union(slots);
-        lostAtMs = core.nowMs;
+    void lostByShard(SlotSet slots) {
+        if (!slots.isEmpty()) {
+            lost = lost.union(slots);
+            lostAtMs = core.nowMs;
+        }
     }
 
     /// Our other slots have probably been migrated since, and we will follow the successor when we hear of that. It may then need
