@@ -86,6 +86,9 @@ final class FailoverElection {
     private boolean linkWasUp;
     private @Nullable Node followed;
 
+    /// When a sibling that ranks before us last asked for votes.
+    private long betterAskedMs;
+
     private long epoch;
     private final TreeSet<NodeId> votes = new TreeSet<>();
 
@@ -144,6 +147,15 @@ final class FailoverElection {
     void voteReceived(Node voter, long voterEpoch) {
         if (phase == Phase.REQUESTED && voter.isVoter() && voterEpoch >= epoch) {
             votes.add(voter.id());
+        }
+    }
+
+    /// Another node asks for votes.
+    void requestSeen(Node candidate) {
+        Node myself = core.myself();
+        if (candidate.primary == myself.primary
+                && isAhead(candidate.position(), candidate.id(), core.position(), myself.id())) {
+            betterAskedMs = core.nowMs;
         }
     }
 
@@ -396,8 +408,15 @@ final class FailoverElection {
     private void expire(long sinceMs) {
         core.info("failover attempt expired epoch=" + epoch + " votes=" + votes.size());
         phase = Phase.IDLE;
+        boolean split =
+                !votes.isEmpty() && core.nowMs - betterAskedMs <= core.config.electionTimeoutMs();
         votes.clear();
-        if (attempts < QUICK_ATTEMPTS_MAX) {
+        if (split) {
+            // Our voters refuse the better sibling for two node timeouts after each first vote for
+            // us. Let that pass, and its next attempt.
+            attempts = 0;
+            retryMs = core.nowMs + 3 * core.config.electionTimeoutMs();
+        } else if (attempts < QUICK_ATTEMPTS_MAX) {
             retryMs = core.nowMs + core.random.nextInt((int) retryMs());
         } else {
             attempts = 0;

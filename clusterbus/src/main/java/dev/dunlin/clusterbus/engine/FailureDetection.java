@@ -329,11 +329,12 @@ final class FailureDetection {
     }
 
     /// A failed primary with slots is about to be replaced, so it stays failed. If no replica has taken over
-    /// within two node timeouts, none will.
+    /// within two node timeouts, none will. One that has declared itself failed stays so until its recovery ends.
     private boolean mayRecover(Node node) {
         if (node.isReplica() || node.slotCount() == 0) {
             return true;
         }
-        return core.nowMs - node.failedAtMs > 2 * core.config.nodeTimeoutMs();
+        boolean stepsDown = node.leaseReleased && node.recoveringSinceMs != 0;
+        return !stepsDown && core.nowMs - node.failedAtMs > 2 * core.config.nodeTimeoutMs();
     }
 }

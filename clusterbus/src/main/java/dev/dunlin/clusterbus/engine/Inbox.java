@@ -135,6 +135,7 @@ final class Inbox {
             case FailoverAuthRequest _ -> {
                 if (sender != null) {
                     voting.requested(sender, header);
+                    election.requestSeen(sender);
                 }
             }
             case FailoverAuthAck _ -> {

@@ -104,7 +104,7 @@ final class Recovery {
                 > core.config.nodeTimeoutMs() * (member.isGone() ? 1 : SILENT_TIMEOUTS);
     }
 
-    /// Repeats itself, because messages get lost, and other nodes clear the failure of a node that answers. The replicas are told last:
+    /// Repeats itself, because messages get lost, and other servers clear the failure of a node that answers. The replicas are told last:
     /// a voter that gets the vote request first still stands by the lease that it has confirmed.
     private void stepDown(Node newest, boolean nominate) {
         if (core.nowMs < declareMs || (!declared && linkedVoters() < core.table.quorum())) {
