@@ -3,7 +3,6 @@ package dev.dunlin.node.lua.compile;
 
 import dev.dunlin.node.lua.Closure;
 import dev.dunlin.node.lua.LuaError;
-import dev.dunlin.node.lua.LuaFunction;
 import dev.dunlin.node.lua.LuaState;
 import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassFile;
