@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// No client can end or hang a node. Every command of the table gets huge numbers, arguments and argument counts, and crowds of clients collect state,
 /// on a node with a heap of 64 MB, notifications, tracking, the append-only file and a replica.
 ///
-/// `-Dhuge.seconds=1800 -Dseed=N` makes another, longer run. `-Dhuge.only=REGEX` chooses commands and crowds by name, `-Dhuge.verbose=true` prints each step.
+/// `-Xmx5g -Dhuge.seconds=1800 -Dseed=N` makes another, longer run. `-Dhuge.only=REGEX` chooses commands and crowds by name, `-Dhuge.verbose=true` prints each step.
 class HugeRequestsTest {
     private static final long SECONDS = Long.getLong("huge.seconds", 60);
     private static final String ONLY = System.getProperty("huge.only", ".*");
