@@ -266,6 +266,11 @@ public final class CommandRunner {
         waitsForRoom = true;
     }
 
+    /// {@return how many bytes have been logged so far}
+    public long logOffset() {
+        return log.offset();
+    }
+
     boolean isRunning() {
         return running > 0;
     }

@@ -89,7 +89,7 @@ final class ScriptCalls {
     }
 
     private long logOffset() {
-        return ctx.services().replication().log().offset();
+        return ctx.runner().logOffset();
     }
 
     /// Called after a script has run.
