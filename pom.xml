@@ -22,6 +22,7 @@
     <module>controlplane</module>
     <module>backup</module>
     <module>cli</module>
+    <module>testcontainers</module>
     <module>chaos-tests</module>
     <module>benchmarks</module>
     <module>deploy</module>

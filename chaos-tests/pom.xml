@@ -13,6 +13,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.dunlin</groupId>
+      <artifactId>dunlin-testcontainers</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -2,18 +2,19 @@
 package dev.dunlin.chaos;
 
 import dev.dunlin.chaos.cluster.ClusterSettings;
-import dev.dunlin.chaos.cluster.Environments;
+import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
+import dev.dunlin.chaos.cluster.Targets;
 import dev.dunlin.chaos.report.ConsoleReport;
 import dev.dunlin.chaos.report.HtmlReport;
 import dev.dunlin.chaos.report.SummaryJson;
-import dev.dunlin.chaos.scenario.Clusters;
-import dev.dunlin.chaos.scenario.RunPlan;
-import dev.dunlin.chaos.scenario.RunResult;
+import dev.dunlin.chaos.run.Clusters;
+import dev.dunlin.chaos.run.RunPlan;
+import dev.dunlin.chaos.run.RunResult;
+import dev.dunlin.chaos.run.Verdict;
 import dev.dunlin.chaos.scenario.Scenario;
 import dev.dunlin.chaos.scenario.ScenarioRunner;
 import dev.dunlin.chaos.scenario.Scenarios;
-import dev.dunlin.chaos.scenario.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -177,7 +178,7 @@ public final class ChaosRun implements Callable<Integer> {
     public Integer call() throws IOException {
         var console = new ConsoleReport(options.out());
         if (list) {
-            console.list(Scenarios.ALL, Environments.NAMES);
+            console.list(Scenarios.ALL, Targets.NAMES);
             return ExitCode.OK;
         }
         checkBounds();
@@ -189,7 +190,7 @@ public final class ChaosRun implements Callable<Integer> {
         List<Scenario> possible = new ArrayList<>();
         List<String> notRun = new ArrayList<>();
         for (Scenario scenario : wanted) {
-            if (Environments.faults(where).containsAll(scenario.requires())) {
+            if (Targets.faults(where).containsAll(scenario.requires())) {
                 possible.add(scenario);
             } else {
                 notRun.add(
@@ -289,13 +290,13 @@ public final class ChaosRun implements Callable<Integer> {
 
     private String environmentName(ConsoleReport console) {
         if (environment != null) {
-            Optional<String> obstacle = Environments.obstacle(environment);
+            Optional<String> obstacle = Targets.obstacle(environment);
             if (obstacle.isPresent()) {
                 throw new HarnessException(environment + ": " + obstacle.get());
             }
             return environment;
         }
-        Optional<String> obstacle = Environments.obstacle("netns");
+        Optional<String> obstacle = Targets.obstacle("netns");
         obstacle.ifPresent(reason -> console.notRun("environment netns: " + reason));
         return obstacle.isPresent() ? "process" : "netns";
     }

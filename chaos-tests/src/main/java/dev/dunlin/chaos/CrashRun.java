@@ -10,7 +10,7 @@ import dev.dunlin.chaos.crash.CrashRunner;
 import dev.dunlin.chaos.crash.Setting;
 import dev.dunlin.chaos.report.CrashReport;
 import dev.dunlin.chaos.report.CrashSeries;
-import dev.dunlin.chaos.scenario.Verdict;
+import dev.dunlin.chaos.run.Verdict;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

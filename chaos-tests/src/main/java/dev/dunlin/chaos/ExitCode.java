@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos;
 
-import dev.dunlin.chaos.scenario.Verdict;
+import dev.dunlin.chaos.run.Verdict;
 
 /// Exit codes of [ChaosRun].
 final class ExitCode {

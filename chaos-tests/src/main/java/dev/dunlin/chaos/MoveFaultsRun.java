@@ -2,10 +2,11 @@
 package dev.dunlin.chaos;
 
 import dev.dunlin.chaos.cluster.ChaosNode;
-import dev.dunlin.chaos.cluster.Environment;
-import dev.dunlin.chaos.cluster.Environments;
+import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
+import dev.dunlin.chaos.cluster.Target;
+import dev.dunlin.chaos.cluster.Targets;
 import dev.dunlin.chaos.move.Mishap;
 import dev.dunlin.chaos.move.MoveTrial;
 import java.io.IOException;
@@ -136,7 +137,7 @@ final class MoveFaultsRun implements Callable<Integer> {
                             + CLUSTERS_MAX);
         }
         String where = harms.contains(Mishap.Harm.PARTITION) ? "netns" : "process";
-        Environments.obstacle(where)
+        Targets.obstacle(where)
                 .ifPresent(reason -> {
                     throw new HarnessException(reason + "; try --harm kill,pause");
                 });
@@ -160,7 +161,7 @@ final class MoveFaultsRun implements Callable<Integer> {
     /// Takes runs until none is left. A cluster in which one did not pass is not used again.
     private void work(String where, MoveTrial.Plan plan, List<Mishap> matrix) {
         while (begun.get() < runs) {
-            try (var environment = Environments.open(where);
+            try (var environment = Targets.open(where);
                     var trial = form(environment, plan)) {
                 for (int run = begun.incrementAndGet();
                         run <= runs;
@@ -175,7 +176,7 @@ final class MoveFaultsRun implements Callable<Integer> {
     }
 
     /// One at a time: dozens of nodes that start together would freeze those that already run.
-    private synchronized MoveTrial form(Environment environment, MoveTrial.Plan plan) {
+    private synchronized MoveTrial form(Target environment, MoveTrial.Plan plan) {
         return new MoveTrial(environment, plan);
     }
 

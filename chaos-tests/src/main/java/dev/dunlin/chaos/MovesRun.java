@@ -3,8 +3,8 @@ package dev.dunlin.chaos;
 
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.ClusterSettings;
-import dev.dunlin.chaos.cluster.Environments;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
+import dev.dunlin.chaos.cluster.Targets;
 import dev.dunlin.chaos.move.Cargo;
 import dev.dunlin.chaos.move.MoveTimer;
 import java.util.ArrayList;
@@ -93,7 +93,7 @@ final class MovesRun implements Callable<Integer> {
 
     private void measure(ServerUnderTest server, Cargo cargo, MoveTimer.Way way) {
         var settings = new ClusterSettings(3, replicas, NODE_TIMEOUT_MS, Map.of());
-        try (var environment = Environments.open("process");
+        try (var environment = Targets.open("process");
                 var timer = new MoveTimer(Cluster.form(environment, server, settings), cargo)) {
             if (!timer.knows(way)) {
                 return;

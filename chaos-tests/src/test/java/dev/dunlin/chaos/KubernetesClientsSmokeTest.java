@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.ClusterSettings;
-import dev.dunlin.chaos.cluster.Environment;
-import dev.dunlin.chaos.cluster.Environments;
 import dev.dunlin.chaos.cluster.NodeLine;
 import dev.dunlin.chaos.cluster.NodeProbe;
+import dev.dunlin.chaos.cluster.Target;
+import dev.dunlin.chaos.cluster.Targets;
 import dev.dunlin.chaos.kubernetes.LocalClients;
 import dev.dunlin.chaos.kubernetes.StepResult.ClientCost;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ class KubernetesClientsSmokeTest {
 
     @Test
     void givenBothClientsWrite_whenAPrimaryHandsOver_thenTheyFollowAndNothingIsLost() {
-        try (Environment environment = Environments.open("process")) {
+        try (Target environment = Targets.open("process")) {
             Cluster cluster =
                     Cluster.form(
                             environment,

@@ -3,11 +3,11 @@ package dev.dunlin.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.chaos.scenario.Claim;
-import dev.dunlin.chaos.scenario.Clusters;
-import dev.dunlin.chaos.scenario.Measure;
-import dev.dunlin.chaos.scenario.RunResult;
-import dev.dunlin.chaos.scenario.Verdict;
+import dev.dunlin.chaos.run.Claim;
+import dev.dunlin.chaos.run.Clusters;
+import dev.dunlin.chaos.run.Measure;
+import dev.dunlin.chaos.run.RunResult;
+import dev.dunlin.chaos.run.Verdict;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;

@@ -4,17 +4,17 @@ package dev.dunlin.chaos;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.chaos.cluster.ClusterSettings;
-import dev.dunlin.chaos.cluster.Environments;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
+import dev.dunlin.chaos.cluster.Targets;
 import dev.dunlin.chaos.report.ConsoleReport;
 import dev.dunlin.chaos.report.HtmlReport;
 import dev.dunlin.chaos.report.SummaryJson;
-import dev.dunlin.chaos.scenario.Clusters;
-import dev.dunlin.chaos.scenario.RunPlan;
-import dev.dunlin.chaos.scenario.RunResult;
+import dev.dunlin.chaos.run.Clusters;
+import dev.dunlin.chaos.run.RunPlan;
+import dev.dunlin.chaos.run.RunResult;
+import dev.dunlin.chaos.run.Verdict;
 import dev.dunlin.chaos.scenario.ScenarioRunner;
 import dev.dunlin.chaos.scenario.Scenarios;
-import dev.dunlin.chaos.scenario.Verdict;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -37,7 +37,7 @@ public final class Smoke {
 
     /// Skips the test when the machine lacks the environment, and says so where nobody can miss it.
     static void assumeEnvironment(String environment) {
-        Optional<String> obstacle = Environments.obstacle(environment);
+        Optional<String> obstacle = Targets.obstacle(environment);
         obstacle.ifPresent(reason -> shout(environment + ": " + reason));
         assumeTrue(obstacle.isEmpty(), () -> environment + ": " + obstacle.orElse(""));
     }
@@ -79,7 +79,7 @@ public final class Smoke {
 
     /// {@return network namespaces where the machine has them, otherwise processes on loopback}
     static String environment() {
-        return Environments.obstacle("netns").isEmpty() ? "netns" : "process";
+        return Targets.obstacle("netns").isEmpty() ? "netns" : "process";
     }
 
     private static RunResult runOnce(

@@ -2,7 +2,7 @@
 package dev.dunlin.chaos.crash;
 
 import dev.dunlin.chaos.cluster.ServerKind;
-import dev.dunlin.chaos.scenario.Verdict;
+import dev.dunlin.chaos.run.Verdict;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

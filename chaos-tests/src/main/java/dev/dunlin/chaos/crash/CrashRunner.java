@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.crash;
 
-import dev.dunlin.chaos.HarnessException;
 import dev.dunlin.chaos.client.PipelineClient;
 import dev.dunlin.chaos.client.Reply;
-import dev.dunlin.chaos.scenario.Verdict;
+import dev.dunlin.chaos.cluster.HarnessException;
+import dev.dunlin.chaos.run.Verdict;
 import dev.dunlin.chaos.workload.Workers;
 import java.io.IOException;
 import java.nio.file.Path;

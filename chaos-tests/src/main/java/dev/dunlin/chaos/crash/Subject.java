@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.crash;
 
-import dev.dunlin.chaos.HarnessException;
 import dev.dunlin.chaos.client.PipelineClient;
 import dev.dunlin.chaos.client.Reply;
+import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.Standalone;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

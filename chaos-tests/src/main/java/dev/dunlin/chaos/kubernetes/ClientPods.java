@@ -3,7 +3,7 @@ package dev.dunlin.chaos.kubernetes;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.dunlin.chaos.HarnessException;
+import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.lettuce.Idle;
 import dev.dunlin.chaos.lettuce.LettuceFiller;
 import dev.dunlin.chaos.lettuce.LettuceWriter;

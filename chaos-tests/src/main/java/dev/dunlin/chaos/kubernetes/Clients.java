@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.kubernetes;
 
-import dev.dunlin.chaos.HarnessException;
+import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.lettuce.LettuceWriter;
 import java.io.IOException;
 import java.io.InputStream;

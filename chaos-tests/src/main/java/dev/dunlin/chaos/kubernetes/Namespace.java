@@ -4,7 +4,7 @@ package dev.dunlin.chaos.kubernetes;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.dunlin.chaos.HarnessException;
+import dev.dunlin.chaos.cluster.HarnessException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.kubernetes;
 
-import dev.dunlin.chaos.HarnessException;
 import dev.dunlin.chaos.client.Outcome;
 import dev.dunlin.chaos.client.RawRespClient;
+import dev.dunlin.chaos.cluster.HarnessException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

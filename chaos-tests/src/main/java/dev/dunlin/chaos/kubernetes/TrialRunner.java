@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.kubernetes;
 
-import dev.dunlin.chaos.HarnessException;
+import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.kubernetes.StepResult.ClientCost;
 import dev.dunlin.chaos.workload.StallMeter;
 import dev.dunlin.chaos.workload.Workers;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.move;
 
-import dev.dunlin.chaos.HarnessException;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.workload.Pace;
 import dev.dunlin.chaos.workload.Workers;
 import java.time.Duration;

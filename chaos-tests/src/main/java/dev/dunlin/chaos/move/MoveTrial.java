@@ -3,13 +3,13 @@ package dev.dunlin.chaos.move;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.dunlin.chaos.HarnessException;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.ClusterSettings;
-import dev.dunlin.chaos.cluster.Environment;
+import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.NodeProbe;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
+import dev.dunlin.chaos.cluster.Target;
 import dev.dunlin.chaos.nemesis.Grudge;
 import dev.dunlin.chaos.workload.Pace;
 import dev.dunlin.chaos.workload.Workers;
@@ -64,7 +64,7 @@ public final class MoveTrial implements AutoCloseable {
     private int starts;
 
     /// Forms a cluster in `environment`, which still belongs to the caller.
-    public MoveTrial(Environment environment, Plan plan) {
+    public MoveTrial(Target environment, Plan plan) {
         this.plan = plan;
         // Programs that bind to no address use the first one.
         environment.clientAddress(STARTER);
@@ -284,13 +284,13 @@ public final class MoveTrial implements AutoCloseable {
     }
 
     private void cutOff(String party) {
-        cluster.environment()
+        cluster.target()
                 .cut(
                         Grudge.isolate(
                                 List.of(party),
                                 cluster.nodes().stream().map(ChaosNode::name).toList()));
         pass(plan.outage);
-        cluster.environment().cut(Set.of());
+        cluster.target().cut(Set.of());
     }
 
     private static void pass(Duration time) {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.move;
 
-import dev.dunlin.chaos.HarnessException;
 import dev.dunlin.chaos.client.Outcome;
 import dev.dunlin.chaos.client.RawRespClient;
 import dev.dunlin.chaos.client.Reply;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.HashSlot;
 import dev.dunlin.chaos.cluster.NodeProbe;
 import java.time.Duration;
@@ -30,9 +30,7 @@ final class Operator implements AutoCloseable {
         this.node = node;
         this.client =
                 new RawRespClient(
-                        node.address(),
-                        cluster.environment().clientAddress(NodeProbe.GROUP),
-                        PATIENCE);
+                        node.address(), cluster.target().clientAddress(NodeProbe.GROUP), PATIENCE);
     }
 
     /// {@return a hash tag, with braces, for each of the first slots}

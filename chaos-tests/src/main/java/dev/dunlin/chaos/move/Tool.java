@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.move;
 
-import dev.dunlin.chaos.HarnessException;
 import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.Shell;
 import java.io.IOException;
 import java.nio.file.Path;

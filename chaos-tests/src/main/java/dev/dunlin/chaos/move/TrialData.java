@@ -72,7 +72,7 @@ final class TrialData {
         try (var client =
                 new RawRespClient(
                         node.address(),
-                        cluster.environment().clientAddress(NodeProbe.GROUP),
+                        cluster.target().clientAddress(NodeProbe.GROUP),
                         Duration.ofSeconds(4))) {
             boolean refused = false;
             for (int i = 0; !stopped.getAsBoolean(); i++) {

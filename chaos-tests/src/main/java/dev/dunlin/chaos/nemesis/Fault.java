@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.nemesis;
 
-import dev.dunlin.chaos.cluster.FaultKind;
+import dev.dunlin.chaos.cluster.Capability;
 import dev.dunlin.chaos.cluster.Link;
 import java.util.Set;
 
@@ -42,12 +42,12 @@ public sealed interface Fault {
     }
 
     /// {@return what an environment must be able to do for it}
-    default FaultKind kind() {
+    default Capability kind() {
         return switch (this) {
-            case Kill _ -> FaultKind.KILL;
-            case Pause _ -> FaultKind.PAUSE;
-            case Restart _ -> FaultKind.RESTART;
-            case Cut _ -> FaultKind.PARTITION;
+            case Kill _ -> Capability.KILL;
+            case Pause _ -> Capability.PAUSE;
+            case Restart _ -> Capability.RESTART;
+            case Cut _ -> Capability.PARTITION;
         };
     }
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.nemesis;
 
-import dev.dunlin.chaos.HarnessException;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.Link;
 import dev.dunlin.chaos.history.Event;
 import dev.dunlin.chaos.history.Recorder;
@@ -32,9 +32,8 @@ public final class Nemesis {
 
     /// Injects a fault and returns when it is in place.
     public Completion inject(Fault fault) {
-        if (!cluster.environment().faults().contains(fault.kind())) {
-            throw new HarnessException(
-                    cluster.environment().name() + " cannot inject " + fault.word());
+        if (!cluster.target().faults().contains(fault.kind())) {
+            throw new HarnessException(cluster.target().name() + " cannot inject " + fault.word());
         }
         active.add(fault);
         return recorded(
@@ -45,7 +44,7 @@ public final class Nemesis {
                         case Fault.Kill(String node) -> cluster.node(node).kill();
                         case Fault.Pause(String node) -> cluster.node(node).pause();
                         case Fault.Restart(String node) -> startIfDown(cluster.node(node));
-                        case Fault.Cut _ -> cluster.environment().cut(activeCuts());
+                        case Fault.Cut _ -> cluster.target().cut(activeCuts());
                     }
                 });
     }
@@ -63,7 +62,7 @@ public final class Nemesis {
                         case Fault.Kill(String node) -> startIfDown(cluster.node(node));
                         case Fault.Pause(String node) -> cluster.node(node).resume();
                         case Fault.Restart _ -> {}
-                        case Fault.Cut _ -> cluster.environment().cut(activeCuts());
+                        case Fault.Cut _ -> cluster.target().cut(activeCuts());
                     }
                 });
     }

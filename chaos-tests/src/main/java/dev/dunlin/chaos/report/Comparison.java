@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.report;
 
-import dev.dunlin.chaos.scenario.Measure;
-import dev.dunlin.chaos.scenario.RunResult;
+import dev.dunlin.chaos.run.Measure;
+import dev.dunlin.chaos.run.RunResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,13 +2,13 @@
 package dev.dunlin.chaos.report;
 
 import dev.dunlin.chaos.cluster.ClusterSettings;
-import dev.dunlin.chaos.cluster.Environments;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
-import dev.dunlin.chaos.scenario.Claim;
-import dev.dunlin.chaos.scenario.Measure;
-import dev.dunlin.chaos.scenario.RunResult;
+import dev.dunlin.chaos.cluster.Targets;
+import dev.dunlin.chaos.run.Claim;
+import dev.dunlin.chaos.run.Measure;
+import dev.dunlin.chaos.run.RunResult;
+import dev.dunlin.chaos.run.Verdict;
 import dev.dunlin.chaos.scenario.Scenario;
-import dev.dunlin.chaos.scenario.Verdict;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,9 +43,9 @@ public final class ConsoleReport {
                             Locale.ROOT,
                             "environment %-8s %s",
                             environment,
-                            Environments.obstacle(environment)
+                            Targets.obstacle(environment)
                                     .map(reason -> "not available: " + reason)
-                                    .orElseGet(() -> Environments.faults(environment).toString())));
+                                    .orElseGet(() -> Targets.faults(environment).toString())));
         }
     }
 

@@ -2,7 +2,7 @@
 package dev.dunlin.chaos.report;
 
 import dev.dunlin.chaos.crash.CrashResult;
-import dev.dunlin.chaos.scenario.Verdict;
+import dev.dunlin.chaos.run.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ package dev.dunlin.chaos.report;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.chaos.crash.CrashPlan;
 import dev.dunlin.chaos.crash.CrashResult;
-import dev.dunlin.chaos.scenario.Verdict;
+import dev.dunlin.chaos.run.Verdict;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.dunlin.chaos.report;
 
 import dev.dunlin.chaos.crash.CrashPlan;
 import dev.dunlin.chaos.crash.CrashResult;
-import dev.dunlin.chaos.scenario.Verdict;
+import dev.dunlin.chaos.run.Verdict;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.report;
 
-import dev.dunlin.chaos.HarnessException;
-import dev.dunlin.chaos.scenario.Measure;
-import dev.dunlin.chaos.scenario.RunResult;
-import dev.dunlin.chaos.scenario.Verdict;
+import dev.dunlin.chaos.cluster.HarnessException;
+import dev.dunlin.chaos.run.Measure;
+import dev.dunlin.chaos.run.RunResult;
+import dev.dunlin.chaos.run.Verdict;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@
 package dev.dunlin.chaos.report;
 
 import dev.dunlin.chaos.history.Operation;
-import dev.dunlin.chaos.scenario.Evidence;
+import dev.dunlin.chaos.run.Evidence;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

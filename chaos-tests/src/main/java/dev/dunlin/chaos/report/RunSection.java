@@ -2,10 +2,10 @@
 package dev.dunlin.chaos.report;
 
 import dev.dunlin.chaos.checker.LostWrites;
-import dev.dunlin.chaos.scenario.Claim;
-import dev.dunlin.chaos.scenario.Evidence;
-import dev.dunlin.chaos.scenario.RunResult;
-import dev.dunlin.chaos.scenario.Verdict;
+import dev.dunlin.chaos.run.Claim;
+import dev.dunlin.chaos.run.Evidence;
+import dev.dunlin.chaos.run.RunResult;
+import dev.dunlin.chaos.run.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

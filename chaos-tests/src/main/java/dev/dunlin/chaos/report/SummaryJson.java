@@ -3,8 +3,8 @@ package dev.dunlin.chaos.report;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.dunlin.chaos.scenario.Claim;
-import dev.dunlin.chaos.scenario.RunResult;
+import dev.dunlin.chaos.run.Claim;
+import dev.dunlin.chaos.run.RunResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.dunlin.chaos.report;
 
 import dev.dunlin.chaos.history.Event;
 import dev.dunlin.chaos.history.History;
-import dev.dunlin.chaos.scenario.Evidence;
+import dev.dunlin.chaos.run.Evidence;
 
 /// Maps nanoseconds of a history to a place on the page; 0 on the axis is the moment when the fault was in place.
 ///

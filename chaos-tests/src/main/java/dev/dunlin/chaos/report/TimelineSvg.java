@@ -4,7 +4,7 @@ package dev.dunlin.chaos.report;
 import dev.dunlin.chaos.checker.FaultWindow;
 import dev.dunlin.chaos.history.Event;
 import dev.dunlin.chaos.history.Operation;
-import dev.dunlin.chaos.scenario.Evidence;
+import dev.dunlin.chaos.run.Evidence;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,16 +2,19 @@
 package dev.dunlin.chaos.scenario;
 
 import dev.dunlin.chaos.checker.FaultWindow;
-import dev.dunlin.chaos.client.JudgedClient;
+import dev.dunlin.chaos.cluster.Capability;
 import dev.dunlin.chaos.cluster.ChaosNode;
-import dev.dunlin.chaos.cluster.FaultKind;
 import dev.dunlin.chaos.cluster.Link;
 import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.history.Operation;
 import dev.dunlin.chaos.nemesis.Fault;
 import dev.dunlin.chaos.nemesis.Grudge;
 import dev.dunlin.chaos.nemesis.Nemesis;
+import dev.dunlin.chaos.run.Claim;
+import dev.dunlin.chaos.run.Evidence;
+import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.workload.FailoverProbe;
+import dev.dunlin.chaos.workload.JudgedClient;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -89,8 +92,8 @@ final class IsolatePrimaryWithClient implements Scenario {
     }
 
     @Override
-    public Set<FaultKind> requires() {
-        return EnumSet.of(FaultKind.PARTITION, FaultKind.CLIENT_GROUPS);
+    public Set<Capability> requires() {
+        return EnumSet.of(Capability.PARTITION, Capability.CLIENT_GROUPS);
     }
 
     @Override

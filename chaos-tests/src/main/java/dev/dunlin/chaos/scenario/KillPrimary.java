@@ -2,9 +2,11 @@
 package dev.dunlin.chaos.scenario;
 
 import dev.dunlin.chaos.checker.FaultWindow;
-import dev.dunlin.chaos.cluster.FaultKind;
+import dev.dunlin.chaos.cluster.Capability;
 import dev.dunlin.chaos.nemesis.Fault;
 import dev.dunlin.chaos.nemesis.Nemesis;
+import dev.dunlin.chaos.run.Claim;
+import dev.dunlin.chaos.run.Evidence;
 import dev.dunlin.chaos.workload.FailoverProbe;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -29,8 +31,8 @@ final class KillPrimary implements Scenario {
     }
 
     @Override
-    public Set<FaultKind> requires() {
-        return EnumSet.of(FaultKind.KILL);
+    public Set<Capability> requires() {
+        return EnumSet.of(Capability.KILL);
     }
 
     @Override

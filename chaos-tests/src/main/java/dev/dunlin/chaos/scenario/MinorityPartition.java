@@ -2,11 +2,14 @@
 package dev.dunlin.chaos.scenario;
 
 import dev.dunlin.chaos.checker.FaultWindow;
+import dev.dunlin.chaos.cluster.Capability;
 import dev.dunlin.chaos.cluster.ChaosNode;
-import dev.dunlin.chaos.cluster.FaultKind;
 import dev.dunlin.chaos.nemesis.Fault;
 import dev.dunlin.chaos.nemesis.Grudge;
 import dev.dunlin.chaos.nemesis.Nemesis;
+import dev.dunlin.chaos.run.Claim;
+import dev.dunlin.chaos.run.Evidence;
+import dev.dunlin.chaos.run.Measure;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -31,8 +34,8 @@ final class MinorityPartition implements Scenario {
     }
 
     @Override
-    public Set<FaultKind> requires() {
-        return EnumSet.of(FaultKind.PARTITION, FaultKind.CLIENT_GROUPS);
+    public Set<Capability> requires() {
+        return EnumSet.of(Capability.PARTITION, Capability.CLIENT_GROUPS);
     }
 
     @Override

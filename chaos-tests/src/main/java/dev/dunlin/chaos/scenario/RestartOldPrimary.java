@@ -3,11 +3,13 @@ package dev.dunlin.chaos.scenario;
 
 import dev.dunlin.chaos.checker.FaultWindow;
 import dev.dunlin.chaos.checker.Promotions;
-import dev.dunlin.chaos.client.JudgedClient;
-import dev.dunlin.chaos.cluster.FaultKind;
+import dev.dunlin.chaos.cluster.Capability;
 import dev.dunlin.chaos.nemesis.Fault;
 import dev.dunlin.chaos.nemesis.Nemesis;
+import dev.dunlin.chaos.run.Claim;
+import dev.dunlin.chaos.run.Evidence;
 import dev.dunlin.chaos.workload.FailoverProbe;
+import dev.dunlin.chaos.workload.JudgedClient;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -33,8 +35,8 @@ final class RestartOldPrimary implements Scenario {
     }
 
     @Override
-    public Set<FaultKind> requires() {
-        return EnumSet.of(FaultKind.KILL, FaultKind.RESTART);
+    public Set<Capability> requires() {
+        return EnumSet.of(Capability.KILL, Capability.RESTART);
     }
 
     @Override

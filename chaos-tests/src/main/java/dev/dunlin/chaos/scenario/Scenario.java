@@ -2,7 +2,9 @@
 package dev.dunlin.chaos.scenario;
 
 import dev.dunlin.chaos.checker.FaultWindow;
-import dev.dunlin.chaos.cluster.FaultKind;
+import dev.dunlin.chaos.cluster.Capability;
+import dev.dunlin.chaos.run.Claim;
+import dev.dunlin.chaos.run.Evidence;
 import java.util.List;
 import java.util.Set;
 
@@ -18,7 +20,7 @@ public interface Scenario {
     String nemesis();
 
     /// {@return the faults an environment must offer}
-    Set<FaultKind> requires();
+    Set<Capability> requires();
 
     /// {@return whether another node has to take over}
     boolean expectsPromotion();

@@ -1,14 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.scenario;
 
-import dev.dunlin.chaos.HarnessException;
 import dev.dunlin.chaos.checker.FaultWindow;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
-import dev.dunlin.chaos.cluster.Environment;
+import dev.dunlin.chaos.cluster.HarnessException;
+import dev.dunlin.chaos.cluster.Target;
 import dev.dunlin.chaos.history.HistoryHeader;
 import dev.dunlin.chaos.history.Recorder;
 import dev.dunlin.chaos.nemesis.Nemesis;
+import dev.dunlin.chaos.run.Claim;
+import dev.dunlin.chaos.run.Clusters;
+import dev.dunlin.chaos.run.Evidence;
+import dev.dunlin.chaos.run.Measure;
+import dev.dunlin.chaos.run.RunPlan;
+import dev.dunlin.chaos.run.RunResult;
+import dev.dunlin.chaos.run.Verdict;
 import dev.dunlin.chaos.workload.FinalReads;
 import dev.dunlin.chaos.workload.ReplicaData;
 import dev.dunlin.chaos.workload.RoleObserver;
@@ -82,8 +89,8 @@ public final class ScenarioRunner {
         var stalls = new StallMeter();
         observers.start("stalls", stalls);
         // Both groups need an address before a partition can name them.
-        cluster.environment().clientAddress(Stage.GROUP_A);
-        cluster.environment().clientAddress(Stage.GROUP_B);
+        cluster.target().clientAddress(Stage.GROUP_A);
+        cluster.target().clientAddress(Stage.GROUP_B);
         var nemesis = new Nemesis(cluster, recorder);
         var stage =
                 new Stage(cluster, nemesis, recorder, traffic, new SplittableRandom(plan.seed()));
@@ -125,7 +132,7 @@ public final class ScenarioRunner {
                 plan, List.copyOf(claims), evidence.measures(), evidence, null, ms(startNs));
     }
 
-    private static void copyLogs(Environment environment, Path dir) {
+    private static void copyLogs(Target environment, Path dir) {
         for (ChaosNode node : environment.nodes()) {
             try {
                 if (Files.exists(node.log())) {

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.scenario;
 
-import dev.dunlin.chaos.HarnessException;
 import dev.dunlin.chaos.checker.FaultWindow;
-import dev.dunlin.chaos.client.JudgedClient;
 import dev.dunlin.chaos.client.RawRespClient;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.history.Recorder;
 import dev.dunlin.chaos.nemesis.Nemesis;
 import dev.dunlin.chaos.workload.FailoverProbe;
 import dev.dunlin.chaos.workload.FollowingClient;
+import dev.dunlin.chaos.workload.JudgedClient;
 import dev.dunlin.chaos.workload.RegisterTraffic;
 import dev.dunlin.chaos.workload.UniqueWriter;
 import dev.dunlin.chaos.workload.Workers;
@@ -107,7 +107,7 @@ public final class Stage {
         return new JudgedClient(
                 recorder,
                 new RawRespClient(
-                        node.address(), cluster.environment().clientAddress(group), CLIENT_TIMEOUT),
+                        node.address(), cluster.target().clientAddress(group), CLIENT_TIMEOUT),
                 node.name());
     }
 

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.scenario;
 
-import dev.dunlin.chaos.HarnessException;
 import dev.dunlin.chaos.checker.StaleReads;
-import dev.dunlin.chaos.client.JudgedClient;
+import dev.dunlin.chaos.cluster.HarnessException;
+import dev.dunlin.chaos.run.Claim;
+import dev.dunlin.chaos.run.Evidence;
 import dev.dunlin.chaos.workload.FailoverProbe;
+import dev.dunlin.chaos.workload.JudgedClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;

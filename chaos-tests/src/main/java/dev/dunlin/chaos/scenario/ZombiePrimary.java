@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.scenario;
 
-import dev.dunlin.chaos.HarnessException;
 import dev.dunlin.chaos.checker.FaultWindow;
 import dev.dunlin.chaos.checker.LostWrites;
-import dev.dunlin.chaos.client.JudgedClient;
-import dev.dunlin.chaos.cluster.FaultKind;
+import dev.dunlin.chaos.cluster.Capability;
+import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.nemesis.Fault;
 import dev.dunlin.chaos.nemesis.Nemesis;
+import dev.dunlin.chaos.run.Claim;
+import dev.dunlin.chaos.run.Evidence;
 import dev.dunlin.chaos.workload.FailoverProbe;
+import dev.dunlin.chaos.workload.JudgedClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -44,8 +46,8 @@ final class ZombiePrimary implements Scenario {
     }
 
     @Override
-    public Set<FaultKind> requires() {
-        return EnumSet.of(FaultKind.PAUSE);
+    public Set<Capability> requires() {
+        return EnumSet.of(Capability.PAUSE);
     }
 
     @Override

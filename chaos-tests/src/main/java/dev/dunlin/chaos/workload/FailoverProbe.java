@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.workload;
 
-import dev.dunlin.chaos.client.JudgedClient;
 import dev.dunlin.chaos.history.Recorder;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;

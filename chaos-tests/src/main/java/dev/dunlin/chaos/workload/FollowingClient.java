@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.workload;
 
-import dev.dunlin.chaos.client.JudgedClient;
-import dev.dunlin.chaos.client.KeyClient;
 import dev.dunlin.chaos.client.Outcome;
 import dev.dunlin.chaos.client.RawRespClient;
 import dev.dunlin.chaos.cluster.ChaosNode;
@@ -33,7 +31,7 @@ public final class FollowingClient implements KeyClient {
             Cluster cluster, Recorder recorder, int shard, String group, Duration timeout) {
         this.cluster = cluster;
         this.recorder = recorder;
-        this.localAddress = cluster.environment().clientAddress(group);
+        this.localAddress = cluster.target().clientAddress(group);
         this.timeout = timeout;
         this.members = cluster.shard(shard);
         this.target = members.getFirst().name();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.workload;
 
-import dev.dunlin.chaos.client.KeyClient;
 import dev.dunlin.chaos.client.Outcome;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.workload;
 
-import dev.dunlin.chaos.client.KeyClient;
 import java.util.function.BooleanSupplier;
 
 /// Writes a new key with a new value at a fixed rate. Afterwards each acknowledged key is either there or lost.

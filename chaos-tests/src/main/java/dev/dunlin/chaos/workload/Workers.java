@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.workload;
 
-import dev.dunlin.chaos.HarnessException;
+import dev.dunlin.chaos.cluster.HarnessException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.dunlin.chaos.Smoke;
 import dev.dunlin.chaos.cluster.PrivateDisk;
 import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
-import dev.dunlin.chaos.scenario.Verdict;
+import dev.dunlin.chaos.run.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

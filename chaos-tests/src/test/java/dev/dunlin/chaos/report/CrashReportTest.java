@@ -10,7 +10,7 @@ import dev.dunlin.chaos.crash.Crash;
 import dev.dunlin.chaos.crash.CrashPlan;
 import dev.dunlin.chaos.crash.CrashResult;
 import dev.dunlin.chaos.crash.Setting;
-import dev.dunlin.chaos.scenario.Verdict;
+import dev.dunlin.chaos.run.Verdict;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;

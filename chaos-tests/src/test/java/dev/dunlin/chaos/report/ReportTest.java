@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.chaos.cluster.ServerKind;
-import dev.dunlin.chaos.scenario.RunResult;
+import dev.dunlin.chaos.run.RunResult;
 import dev.dunlin.chaos.scenario.SampleRuns;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
