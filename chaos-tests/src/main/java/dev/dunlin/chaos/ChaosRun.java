@@ -190,7 +190,7 @@ public final class ChaosRun implements Callable<Integer> {
         List<Scenario> possible = new ArrayList<>();
         List<String> notRun = new ArrayList<>();
         for (Scenario scenario : wanted) {
-            if (Targets.faults(where).containsAll(scenario.requires())) {
+            if (Targets.capabilities(where).containsAll(scenario.requires())) {
                 possible.add(scenario);
             } else {
                 notRun.add(

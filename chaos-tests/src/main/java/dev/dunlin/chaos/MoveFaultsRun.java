@@ -12,7 +12,6 @@ import dev.dunlin.chaos.move.MoveTrial;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -207,10 +206,7 @@ final class MoveFaultsRun implements Callable<Integer> {
         try {
             Files.createDirectories(folder);
             for (ChaosNode node : nodes) {
-                Files.copy(
-                        node.log(),
-                        folder.resolve(node.name() + ".log"),
-                        StandardCopyOption.REPLACE_EXISTING);
+                Files.writeString(folder.resolve(node.name() + ".log"), node.log());
             }
             say("     logs are in " + folder);
         } catch (IOException e) {

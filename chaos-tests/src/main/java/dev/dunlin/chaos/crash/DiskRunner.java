@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +125,11 @@ public final class DiskRunner {
         switch (fault) {
             case FULL -> fill(filler);
             case READ_ONLY -> subject.place().disk().failReadOnly();
-            case STALL -> subject.place().disk().freeze(STALL);
+            case STALL -> {
+                subject.place().disk().freeze();
+                CompletableFuture.delayedExecutor(STALL.toMillis(), TimeUnit.MILLISECONDS)
+                        .execute(subject.place().disk()::thaw);
+            }
         }
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FAULT_MS);
         try (PipelineClient reader = subject.connect()) {

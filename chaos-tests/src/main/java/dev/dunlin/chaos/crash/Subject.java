@@ -149,7 +149,7 @@ final class Subject implements AutoCloseable {
     /// Copies the log, and all files that are not too large, so that a failure can be investigated.
     void keepFiles(Path target) throws IOException {
         Files.createDirectories(target);
-        copy(place.node().log(), target);
+        Files.writeString(target.resolve("node.log"), place.node().log());
         try (Stream<Path> files = Files.walk(place.data())) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 copy(file, target);

@@ -11,7 +11,6 @@ import dev.dunlin.chaos.workload.Workers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,7 +144,7 @@ public final class Crowd {
     private void keepLog(ChaosNode node) throws IOException {
         if (!result().violations().isEmpty()) {
             Path kept = Files.createTempFile("dunlin-crowd-", ".log");
-            Files.copy(node.log(), kept, StandardCopyOption.REPLACE_EXISTING);
+            Files.writeString(kept, node.log());
             progress.accept("the node's log is kept in " + kept);
         }
     }
@@ -200,7 +199,7 @@ public final class Crowd {
                 violations.add("SET afterwards: " + text);
             }
         }
-        try (var lines = Files.lines(node.log())) {
+        try (var lines = node.log().lines()) {
             lines.filter(line -> line.contains(" ERROR ") || line.contains("OutOfMemory"))
                     .distinct()
                     .limit(5)

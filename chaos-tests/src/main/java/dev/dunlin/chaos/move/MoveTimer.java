@@ -130,7 +130,7 @@ public final class MoveTimer implements AutoCloseable {
         try (var cli =
                 new Tool(
                         source.node(),
-                        source.node().dir().resolve("redis-cli.log"),
+                        source.node().dataDir().resolveSibling("redis-cli.log"),
                         "redis-cli",
                         "--cluster",
                         "reshard",

@@ -169,10 +169,12 @@ public final class MoveTrial implements AutoCloseable {
             starter =
                     new Tool(
                             source.node(),
-                            source.node().log(),
+                            source.node().dataDir().resolveSibling("node.log"),
                             "env",
                             "XDG_STATE_HOME="
-                                    + source.node().dir().resolve("clusterctl-" + ++starts),
+                                    + source.node()
+                                            .dataDir()
+                                            .resolveSibling("clusterctl-" + ++starts),
                             plan.server.executable().resolveSibling("clusterctl").toString(),
                             "reshard",
                             "--seed",

@@ -25,7 +25,6 @@ final class Tool implements AutoCloseable {
         } catch (IOException e) {
             throw new HarnessException("cannot start " + command[0], e);
         }
-        node.endWithRun(process);
     }
 
     /// Does nothing if it has ended.

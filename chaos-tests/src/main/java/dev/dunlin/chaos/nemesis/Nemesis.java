@@ -32,7 +32,7 @@ public final class Nemesis {
 
     /// Injects a fault and returns when it is in place.
     public Completion inject(Fault fault) {
-        if (!cluster.target().faults().contains(fault.kind())) {
+        if (!cluster.target().capabilities().contains(fault.kind())) {
             throw new HarnessException(cluster.target().name() + " cannot inject " + fault.word());
         }
         active.add(fault);

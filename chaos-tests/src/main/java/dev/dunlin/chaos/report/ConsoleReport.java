@@ -45,7 +45,8 @@ public final class ConsoleReport {
                             environment,
                             Targets.obstacle(environment)
                                     .map(reason -> "not available: " + reason)
-                                    .orElseGet(() -> Targets.faults(environment).toString())));
+                                    .orElseGet(
+                                            () -> Targets.capabilities(environment).toString())));
         }
     }
 

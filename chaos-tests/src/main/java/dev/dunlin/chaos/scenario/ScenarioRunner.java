@@ -24,7 +24,6 @@ import dev.dunlin.chaos.workload.Workers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -135,11 +134,8 @@ public final class ScenarioRunner {
     private static void copyLogs(Target environment, Path dir) {
         for (ChaosNode node : environment.nodes()) {
             try {
-                if (Files.exists(node.log())) {
-                    Files.copy(
-                            node.log(),
-                            dir.resolve(node.name() + ".log"),
-                            StandardCopyOption.REPLACE_EXISTING);
+                if (!node.log().isEmpty()) {
+                    Files.writeString(dir.resolve(node.name() + ".log"), node.log());
                 }
             } catch (IOException e) {
                 throw new HarnessException("cannot keep the log of " + node.name(), e);

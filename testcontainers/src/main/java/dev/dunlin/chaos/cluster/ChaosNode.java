@@ -2,40 +2,38 @@
 package dev.dunlin.chaos.cluster;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// One node's process. Every method returns only when the kernel shows that the change has happened.
+/// One node: its server, its files and its clock. Every method returns only when the change has happened.
 ///
-/// Thread: any; calls on one node run one at a time.
+/// Thread: any; changes of one node run one at a time.
 public final class ChaosNode {
-    private static final long SIGNAL_DEADLINE_NS = TimeUnit.SECONDS.toNanos(5);
-
     private final String name;
     private final InetSocketAddress address;
-    private final Path dir;
-    private final List<String> command;
-    private final RunDirectory run;
-    private @Nullable Process process;
-    private long serverPid;
+    private final Path dataDir;
+    private final NodeProcess process;
+    private final @Nullable PrivateDisk disk;
+    private final @Nullable FakeClock clock;
+    private volatile boolean expectedToRun;
 
     ChaosNode(
             String name,
             InetSocketAddress address,
-            Path dir,
-            List<String> command,
-            RunDirectory run) {
+            Path dataDir,
+            NodeProcess process,
+            @Nullable PrivateDisk disk,
+            @Nullable FakeClock clock) {
         this.name = name;
         this.address = address;
-        this.dir = dir;
-        this.command = List.copyOf(command);
-        this.run = run;
+        this.dataDir = dataDir;
+        this.process = process;
+        this.disk = disk;
+        this.clock = clock;
     }
 
     /// {@return its name, such as `n1`}
@@ -48,63 +46,76 @@ public final class ChaosNode {
         return address;
     }
 
-    /// {@return its working folder, which is kept across restarts}
-    public Path dir() {
-        return dir;
+    /// {@return the directory that holds only the server's files, and is kept across restarts}
+    public Path dataDir() {
+        return dataDir;
     }
 
-    /// {@return the file with its standard output and error}
-    public Path log() {
-        return dir.resolve("node.log");
+    /// {@return all its output so far, over all restarts}
+    public String log() {
+        return process.log();
     }
 
-    /// Makes a program that works on this node end with the run, even if this JVM dies.
-    public void endWithRun(Process program) {
-        run.addProcess(program.pid());
+    /// {@return its disk; see [ClusterSettings#withDisks]}
+    public PrivateDisk disk() {
+        if (disk == null) {
+            throw new HarnessException(name + " has no private disk; use withDisks()");
+        }
+        return disk;
     }
 
-    /// Starts the process. It does not have to serve clients yet when this returns.
+    /// Shifts its wall clock against the real one, within a second and across restarts; see [ClusterSettings#withFakeClock].
+    public void setClockOffset(Duration offset) {
+        if (clock == null) {
+            throw new HarnessException(name + " has no fake clock; use withFakeClock()");
+        }
+        clock.set(offset);
+    }
+
+    /// Starts the server. It does not have to serve clients yet when this returns.
     public synchronized void start() {
         if (isRunning()) {
             throw new HarnessException(name + " runs already");
         }
-        try {
-            Files.createDirectories(dir);
-            process =
-                    new ProcessBuilder(command)
-                            .directory(dir.toFile())
-                            .redirectErrorStream(true)
-                            .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
-                            .start();
-        } catch (IOException e) {
-            throw new HarnessException("cannot start " + name + ": " + command.getFirst(), e);
+        process.start();
+        expectedToRun = true;
+    }
+
+    /// {@return whether its process exists, paused or not}
+    public boolean isRunning() {
+        return process.isRunning();
+    }
+
+    /// {@return whether the harness has started it and has not killed it since}
+    public boolean isExpectedToRun() {
+        return expectedToRun;
+    }
+
+    /// Kills the server; does nothing if it is gone. A frozen disk is thawed, because a process that waits for it cannot end.
+    public synchronized void kill() {
+        expectedToRun = false;
+        if (disk != null) {
+            disk.thaw();
         }
-        serverPid = process.pid();
-        run.addProcess(serverPid);
+        process.kill();
     }
 
-    /// Sets the process that really serves clients. It differs from the started one when that is a launcher that keeps running.
-    synchronized void adoptServerPid(long pid) {
-        if (pid != serverPid) {
-            if (process == null || process.descendants().noneMatch(child -> child.pid() == pid)) {
-                throw new HarnessException(name + " is served by a foreign process " + pid);
-            }
-            serverPid = pid;
-            run.addProcess(pid);
+    /// Pauses the server.
+    public synchronized void pause() {
+        if (!isRunning()) {
+            throw new HarnessException(name + " is not running");
+        }
+        process.pause();
+    }
+
+    /// Resumes the server; does nothing if it is gone or not paused.
+    public synchronized void resume() {
+        if (isRunning()) {
+            process.resume();
         }
     }
 
-    /// {@return the process that serves, or served last}
-    synchronized long pid() {
-        return serverPid;
-    }
-
-    /// {@return whether its process exists, frozen or not}
-    public synchronized boolean isRunning() {
-        return process != null && ProcStat.alive(serverPid);
-    }
-
-    /// {@return the processor time that it has used; none when it is gone}
+    /// {@return the CPU time that it has used; none when it is gone}
     public Duration processorTime() {
         return ProcessHandle.of(pid())
                 .flatMap(handle -> handle.info().totalCpuDuration())
@@ -118,60 +129,21 @@ public final class ChaosNode {
                     .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("\\D", "")))
                     .findFirst()
                     .orElse(0);
-        } catch (IOException | java.io.UncheckedIOException gone) {
+        } catch (IOException | UncheckedIOException _) {
             return 0;
         }
     }
 
-    /// Kills the process; does nothing if it is gone.
-    public synchronized void kill() {
-        Process current = process;
-        if (current == null) {
-            return;
-        }
-        if (ProcStat.alive(serverPid) && serverPid != current.pid()) {
-            Shell.attempt("", "kill", "-KILL", Long.toString(serverPid));
-        }
-        current.destroyForcibly();
-        await("end", () -> !ProcStat.alive(serverPid) && !current.isAlive());
-        process = null;
+    synchronized void adoptServerPid(long pid) {
+        process.adoptServerPid(pid);
     }
 
-    /// Freezes the process.
-    public synchronized void pause() {
-        signal("-STOP");
-        await("stop", () -> ProcStat.of(serverPid).map(stat -> stat.state() == 'T').orElse(false));
+    long pid() {
+        return process.pid();
     }
 
-    /// Thaws the process; does nothing if it is gone or not frozen.
-    public synchronized void resume() {
-        if (isRunning()) {
-            signal("-CONT");
-            await(
-                    "continue",
-                    () -> ProcStat.of(serverPid).map(stat -> stat.state() != 'T').orElse(true));
-        }
-    }
-
-    private void signal(String signal) {
-        if (!isRunning()) {
-            throw new HarnessException(name + " is not running");
-        }
-        Shell.run("kill", signal, Long.toString(serverPid));
-    }
-
-    private void await(String what, BooleanSupplier condition) {
-        long deadlineNs = System.nanoTime() + SIGNAL_DEADLINE_NS;
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadlineNs) {
-                throw new HarnessException(name + " (" + serverPid + ") does not " + what);
-            }
-            try {
-                Thread.sleep(1);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new HarnessException("interrupted while " + name + " should " + what, e);
-            }
-        }
+    @Override
+    public String toString() {
+        return name;
     }
 }

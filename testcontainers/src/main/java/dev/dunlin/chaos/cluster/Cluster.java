@@ -2,16 +2,19 @@
 package dev.dunlin.chaos.cluster;
 
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 
 /// A running cluster. `n1`..`nP` start as the primaries of shards 0..P-1, the other nodes as their replicas, round-robin. A
-/// shard's members never change. The harness counts the same member as its leader, whatever failovers happen, until [#renew].
+/// node stays in its shard. The harness counts the same member as a shard's leader, whatever failovers happen, until [#renew].
 ///
 /// The harness forms the cluster with plain commands (CLUSTER MEET, ADDSLOTSRANGE, REPLICATE), so
 /// that it depends on no other tool. Thread: any, except for the objects that [#probe] returns.
@@ -19,36 +22,102 @@ public final class Cluster implements AutoCloseable {
     /// Time limit for forming a cluster; starting six JVMs on two cores is slow.
     private static final Duration FORMING = Duration.ofMinutes(2);
 
-    private final Target environment;
+    private final Target target;
+    private final ServerUnderTest server;
     private final ClusterSettings settings;
-    private final List<ChaosNode> nodes;
+    private final List<ChaosNode> nodes = new CopyOnWriteArrayList<>();
+
+    /// The shard of every node, also of removed ones.
+    private final Map<ChaosNode, Integer> shards = new ConcurrentHashMap<>();
 
     /// The node that led each shard when the current run began.
-    private volatile List<ChaosNode> leaders;
+    private final Map<Integer, ChaosNode> leaders = new ConcurrentHashMap<>();
 
-    private Cluster(Target environment, ClusterSettings settings, List<ChaosNode> nodes) {
-        this.environment = environment;
+    private final AtomicInteger created = new AtomicInteger();
+
+    private Cluster(Target target, ServerUnderTest server, ClusterSettings settings) {
+        this.target = target;
+        this.server = server;
         this.settings = settings;
-        this.nodes = List.copyOf(nodes);
-        this.leaders = this.nodes.subList(0, settings.primaries());
     }
 
-    /// Starts and forms a cluster in `environment`, which still belongs to the caller.
-    public static Cluster form(
-            Target environment, ServerUnderTest server, ClusterSettings settings) {
-        List<ChaosNode> nodes = new ArrayList<>();
+    /// Starts and forms a cluster in `target`, which still belongs to the caller.
+    public static Cluster form(Target target, ServerUnderTest server, ClusterSettings settings) {
+        var cluster = new Cluster(target, server, settings);
         for (int index = 0; index < settings.nodes(); index++) {
-            nodes.add(environment.createNode("n" + (index + 1), server, settings));
+            cluster.addNode(index % settings.primaries());
         }
-        var cluster = new Cluster(environment, settings, nodes);
-        nodes.forEach(ChaosNode::start);
+        Parallel.forEach(cluster.nodes, ChaosNode::start);
         ClusterFormation.run(cluster, FORMING);
         return cluster;
     }
 
-    /// {@return the environment it runs in}
+    /// {@return where it runs}
     public Target target() {
-        return environment;
+        return target;
+    }
+
+    /// {@return the server that its nodes run}
+    public ServerUnderTest server() {
+        return server;
+    }
+
+    /// Creates the next node and lists it in a shard, which may be new. The caller starts it and joins it to the cluster.
+    public ChaosNode addNode(int shard) {
+        ChaosNode node = target.createNode("n" + created.incrementAndGet(), server, settings);
+        shards.put(node, shard);
+        nodes.add(node);
+        return node;
+    }
+
+    /// Kills a node and takes it off the list. The caller makes the others forget it.
+    public void removeNode(ChaosNode node) {
+        nodes.remove(node);
+        node.kill();
+    }
+
+    /// {@return the shard that the node was created for}
+    public int shardOf(ChaosNode node) {
+        return Objects.requireNonNull(shards.get(node), node.name());
+    }
+
+    /// {@return the current members of a shard, the oldest first}
+    public List<ChaosNode> members(int shard) {
+        return nodes.stream().filter(node -> shardOf(node) == shard).toList();
+    }
+
+    /// {@return the answering node that claims the slot with the highest epoch}
+    public Optional<ChaosNode> ownerOf(int slot) {
+        return newest(ownLines(nodes()), line -> line.isPrimary() && line.owns(slot));
+    }
+
+    /// {@return the answering member that claims slots with the highest epoch; a primary without slots only if all members answer}
+    public Optional<ChaosNode> primaryOf(int shard) {
+        List<ChaosNode> members = members(shard);
+        Map<ChaosNode, NodeLine> lines = ownLines(members);
+        return newest(lines, NodeLine::leads)
+                .or(() ->
+                        newest(lines, line -> line.isPrimary() && lines.size() == members.size()));
+    }
+
+    private Map<ChaosNode, NodeLine> ownLines(List<ChaosNode> asked) {
+        Map<ChaosNode, NodeLine> lines = new ConcurrentHashMap<>();
+        Parallel.forEach(
+                asked.stream().filter(ChaosNode::isRunning).toList(),
+                node -> {
+                    try (NodeProbe probe = probe(node)) {
+                        probe.myself().ifPresent(line -> lines.put(node, line));
+                    }
+                });
+        return lines;
+    }
+
+    private static Optional<ChaosNode> newest(
+            Map<ChaosNode, NodeLine> lines, Predicate<NodeLine> wanted) {
+        return lines.entrySet().stream()
+                .filter(entry -> wanted.test(entry.getValue()))
+                .max(Comparator.comparingLong(entry -> entry.getValue().configEpoch()))
+                .map(Map.Entry::getKey);
     }
 
     /// {@return what it was started with}
@@ -56,14 +125,14 @@ public final class Cluster implements AutoCloseable {
         return settings;
     }
 
-    /// {@return all nodes, `n1` first}
+    /// {@return the current members, the oldest first}
     public List<ChaosNode> nodes() {
-        return nodes;
+        return List.copyOf(nodes);
     }
 
-    /// {@return the node with this name}
+    /// {@return the node with this name, also a removed one}
     public ChaosNode node(String name) {
-        return nodes.stream()
+        return shards.keySet().stream()
                 .filter(node -> node.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new HarnessException("no node " + name));
@@ -72,13 +141,9 @@ public final class Cluster implements AutoCloseable {
     /// {@return the shard's members: first the node that led it when the run began, then the others}
     public List<ChaosNode> shard(int shard) {
         ChaosNode leader = leaders.get(shard);
-        List<ChaosNode> members = new ArrayList<>(List.of(leader));
-        for (int index = shard; index < nodes.size(); index += settings.primaries()) {
-            if (nodes.get(index) != leader) {
-                members.add(nodes.get(index));
-            }
-        }
-        return members;
+        return members(shard).stream()
+                .sorted(Comparator.comparing(node -> !node.equals(leader)))
+                .toList();
     }
 
     /// {@return first slot of a shard}
@@ -98,16 +163,12 @@ public final class Cluster implements AutoCloseable {
 
     /// {@return the name of the node at an announced `host:port`}
     public Optional<String> nameAt(String hostAndPort) {
-        Map<String, String> names =
-                nodes.stream()
-                        .collect(
-                                Collectors.toMap(
-                                        node ->
-                                                node.address().getHostString()
-                                                        + ":"
-                                                        + node.address().getPort(),
-                                        ChaosNode::name));
-        return Optional.ofNullable(names.get(hostAndPort));
+        return shards.keySet().stream()
+                .filter(node ->
+                        hostAndPort.equals(
+                                node.address().getHostString() + ":" + node.address().getPort()))
+                .map(ChaosNode::name)
+                .findFirst();
     }
 
     /// {@return a probe of a node, owned by the caller}
@@ -115,8 +176,9 @@ public final class Cluster implements AutoCloseable {
         return probe(node, NodeProbe.TIMEOUT);
     }
 
-    NodeProbe probe(ChaosNode node, Duration timeout) {
-        return new NodeProbe(node, environment.clientAddress(NodeProbe.GROUP), timeout);
+    /// {@return a probe that waits this long for each reply}
+    public NodeProbe probe(ChaosNode node, Duration timeout) {
+        return new NodeProbe(node, target.clientAddress(NodeProbe.GROUP), timeout);
     }
 
     /// Waits until a restarted node answers.
@@ -138,13 +200,17 @@ public final class Cluster implements AutoCloseable {
     ///
     /// @return whether it came true in time
     public static boolean await(Duration limit, BooleanSupplier condition) {
+        return await(limit, Duration.ofMillis(10), condition);
+    }
+
+    static boolean await(Duration limit, Duration interval, BooleanSupplier condition) {
         long deadlineNs = System.nanoTime() + limit.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadlineNs) {
                 return false;
             }
             try {
-                Thread.sleep(10);
+                Thread.sleep(interval);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new HarnessException("interrupted while waiting", e);
@@ -158,21 +224,21 @@ public final class Cluster implements AutoCloseable {
     ///
     /// Throws `HarnessException` when the cluster does not settle within `limit`.
     public void renew(Duration limit) {
-        environment.cut(Set.of());
-        for (ChaosNode node : nodes) {
-            if (node.isRunning()) {
-                node.resume();
-            } else {
-                node.start();
-                awaitServing(node);
-            }
-        }
+        target.network().clear();
+        Parallel.forEach(
+                nodes(),
+                node -> {
+                    if (node.isRunning()) {
+                        node.resume();
+                    } else {
+                        node.start();
+                        awaitServing(node);
+                    }
+                });
         requireConverged(limit);
-        List<ChaosNode> found = new ArrayList<>();
-        for (int shard = 0; shard < settings.primaries(); shard++) {
-            found.add(flushedLeader(shard));
+        for (ChaosNode node : nodes) {
+            flushIfPrimary(node, limit);
         }
-        leaders = List.copyOf(found);
         requireConverged(limit);
     }
 
@@ -183,23 +249,22 @@ public final class Cluster implements AutoCloseable {
                 });
     }
 
-    private ChaosNode flushedLeader(int shard) {
-        for (ChaosNode node : shard(shard)) {
-            try (NodeProbe probe = probe(node)) {
-                if (probe.myself().map(NodeLine::leads).orElse(false)) {
-                    if (!probe.invoke("FLUSHALL").isOk()) {
-                        throw new HarnessException(node.name() + " does not flush its keys");
-                    }
-                    return node;
-                }
+    private void flushIfPrimary(ChaosNode node, Duration limit) {
+        try (NodeProbe probe = probe(node, limit)) {
+            Optional<NodeLine> myself = probe.myself();
+            if (myself.map(NodeLine::leads).orElse(false)) {
+                leaders.put(shardOf(node), node);
+            }
+            if (myself.map(NodeLine::isPrimary).orElse(true)
+                    && !Cluster.await(limit, () -> probe.invoke("FLUSHALL").isOk())) {
+                throw new HarnessException(node.name() + " does not flush its keys");
             }
         }
-        throw new HarnessException("nobody leads shard " + shard);
     }
 
     /// Stops all nodes.
     @Override
     public void close() {
-        nodes.forEach(ChaosNode::kill);
+        Parallel.forEach(nodes(), ChaosNode::kill);
     }
 }

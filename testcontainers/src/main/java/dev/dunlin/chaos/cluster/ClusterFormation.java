@@ -37,6 +37,9 @@ final class ClusterFormation {
         Map<String, String> ids = new HashMap<>();
         for (NodeProbe probe : probes) {
             awaitServing(probe, limit);
+            if (!cluster.settings().options().clustered()) {
+                return;
+            }
             ids.put(probe.node().name(), require(probe, "CLUSTER", "MYID"));
         }
         int primaries = cluster.settings().primaries();
@@ -92,16 +95,21 @@ final class ClusterFormation {
                         () -> {
                             if (!node.isRunning()) {
                                 throw new HarnessException(
-                                        node.name() + " ended while starting, see its log");
+                                        node.name() + " ended while starting: " + lastLines(node));
                             }
                             return probe.ask("PING").isPresent();
                         });
         if (!serving) {
-            throw new HarnessException(node.name() + " does not answer PING, see its log");
+            throw new HarnessException(node.name() + " does not answer PING: " + lastLines(node));
         }
         probe.field("process_id", "INFO", "server")
                 .map(Long::parseLong)
                 .ifPresent(node::adoptServerPid);
+    }
+
+    private static String lastLines(ChaosNode node) {
+        List<String> lines = node.log().lines().toList();
+        return String.join(" | ", lines.subList(Math.max(0, lines.size() - 4), lines.size()));
     }
 
     static Optional<String> awaitConverged(Cluster cluster, Duration limit) {
@@ -112,14 +120,22 @@ final class ClusterFormation {
             boolean converged =
                     Cluster.await(
                             limit,
+                            Duration.ofMillis(50),
                             () -> {
-                                problem[0] = problem(probes);
+                                problem[0] =
+                                        cluster.settings().options().clustered()
+                                                ? problem(probes)
+                                                : silence(probes.getFirst());
                                 return problem[0].isEmpty();
                             });
             return converged ? Optional.empty() : Optional.of(problem[0]);
         } finally {
             probes.forEach(NodeProbe::close);
         }
+    }
+
+    private static String silence(NodeProbe probe) {
+        return probe.ask("PING").isPresent() ? "" : probe.node().name() + " does not answer PING";
     }
 
     private static String problem(List<NodeProbe> probes) {
@@ -158,10 +174,10 @@ final class ClusterFormation {
                 return "does not know " + own.id();
             }
             if (!line.isHealthy() || (!line.connected() && !line.isMyself())) {
-                return "sees " + own.port() + " as " + line.flags();
+                return "sees " + own.host() + ":" + own.port() + " as " + line.flags();
             }
             if (line.isPrimary() != own.isPrimary()
-                    || line.slots() != own.slots()
+                    || !line.ranges().equals(own.ranges())
                     || !line.primaryId().equals(own.primaryId())) {
                 return "has an outdated view of " + own.host() + ":" + own.port();
             }

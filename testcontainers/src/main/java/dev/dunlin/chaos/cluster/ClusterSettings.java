@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.cluster;
 
+import java.util.List;
 import java.util.Map;
 
 /// What every node of a cluster is started with.
@@ -9,21 +10,85 @@ import java.util.Map;
 /// @param replicas replicas of each primary
 /// @param nodeTimeoutMs cluster-node-timeout in milliseconds
 /// @param directives further redis.conf directives, in order; they win over the harness's own
+/// @param options how the nodes are run
 public record ClusterSettings(
-        int primaries, int replicas, long nodeTimeoutMs, Map<String, String> directives) {
+        int primaries,
+        int replicas,
+        long nodeTimeoutMs,
+        Map<String, String> directives,
+        Options options) {
+    /// How the nodes are run.
+    ///
+    /// @param clustered false for a single node without cluster mode
+    /// @param diskBytes size of each node's private disk; 0 for none
+    /// @param fakeClock whether the wall clock of a node can be changed
+    /// @param launcher a program that starts the server, such as `env` or `prlimit`, with its arguments
+    public record Options(
+            boolean clustered, long diskBytes, boolean fakeClock, List<String> launcher) {}
+
     /// Checks the bounds: it takes at least three primaries to agree on a failure.
     public ClusterSettings {
-        if (primaries < 3 || primaries > 20 || replicas < 0 || replicas > 5) {
+        if ((options.clustered() && primaries < 3)
+                || primaries > 20
+                || replicas < 0
+                || replicas > 5) {
             throw new IllegalArgumentException(
-                    "unsupported topology: " + primaries + " primaries, " + replicas + " replicas");
+                    "unsupported topology: "
+                            + primaries
+                            + " primaries (3 to 20), "
+                            + replicas
+                            + " replicas (0 to 5)");
         }
         if (nodeTimeoutMs < 200 || nodeTimeoutMs > 60_000) {
-            throw new IllegalArgumentException("node timeout out of bounds: " + nodeTimeoutMs);
+            throw new IllegalArgumentException(
+                    "node timeout out of bounds (200 to 60000 ms): " + nodeTimeoutMs);
         }
+    }
+
+    /// A cluster without private disks and fake clocks.
+    public ClusterSettings(
+            int primaries, int replicas, long nodeTimeoutMs, Map<String, String> directives) {
+        this(
+                primaries,
+                replicas,
+                nodeTimeoutMs,
+                directives,
+                new Options(true, 0, false, List.of()));
+    }
+
+    /// {@return the settings of one node without cluster mode}
+    public static ClusterSettings standalone(Map<String, String> directives) {
+        return new ClusterSettings(1, 0, 1000, directives, new Options(false, 0, false, List.of()));
+    }
+
+    /// {@return a copy in which each node has a private disk of this size}
+    public ClusterSettings withDisks(long bytes) {
+        return with(
+                new Options(options.clustered(), bytes, options.fakeClock(), options.launcher()));
+    }
+
+    /// {@return a copy in which each node has a wall clock of its own}
+    public ClusterSettings withFakeClock() {
+        return with(
+                new Options(options.clustered(), options.diskBytes(), true, options.launcher()));
+    }
+
+    /// {@return a copy in which this program starts each server}
+    public ClusterSettings withLauncher(List<String> launcher) {
+        return with(
+                new Options(
+                        options.clustered(),
+                        options.diskBytes(),
+                        options.fakeClock(),
+                        List.copyOf(launcher)));
     }
 
     /// {@return the number of nodes}
     public int nodes() {
         return primaries * (1 + replicas);
+    }
+
+    private ClusterSettings with(Options changed) {
+        return new ClusterSettings(primaries, replicas, nodeTimeoutMs, directives, changed);
     }
 }

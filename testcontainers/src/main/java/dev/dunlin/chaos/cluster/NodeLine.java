@@ -14,7 +14,7 @@ import java.util.Set;
 /// @param primaryId id of its primary, `-` for a primary
 /// @param configEpoch its configuration epoch
 /// @param connected whether the bus link is up
-/// @param slots number of slots it owns
+/// @param ranges the slots it owns
 public record NodeLine(
         String id,
         String host,
@@ -23,7 +23,20 @@ public record NodeLine(
         String primaryId,
         long configEpoch,
         boolean connected,
-        int slots) {
+        List<Range> ranges) {
+    /// The slots from `first` to `last`, both included.
+    public record Range(int first, int last) {}
+
+    /// {@return the number of slots it owns}
+    public int slots() {
+        return ranges.stream().mapToInt(range -> range.last() - range.first() + 1).sum();
+    }
+
+    /// {@return whether it owns the slot}
+    public boolean owns(int slot) {
+        return ranges.stream().anyMatch(range -> range.first() <= slot && slot <= range.last());
+    }
+
     /// Parses a whole reply; lines that are not nodes are ignored, broken ones throw `IllegalArgumentException`.
     public static List<NodeLine> parse(String reply) {
         List<NodeLine> lines = new ArrayList<>();
@@ -47,7 +60,7 @@ public record NodeLine(
 
     /// {@return whether it is a primary that has slots}
     public boolean leads() {
-        return isPrimary() && slots > 0;
+        return isPrimary() && !ranges.isEmpty();
     }
 
     /// {@return whether the node is healthy: not suspected, not failed, not in handshake, and with an address}
@@ -72,24 +85,16 @@ public record NodeLine(
                 fields.get(3),
                 Long.parseLong(fields.get(6)),
                 fields.get(7).equals("connected"),
-                countSlots(fields.subList(8, fields.size())));
+                // A migrating slot is in brackets, and in the ranges of its owner as well.
+                fields.stream()
+                        .skip(8)
+                        .filter(field -> !field.isEmpty() && !field.startsWith("["))
+                        .map(NodeLine::parseRange)
+                        .toList());
     }
 
-    private static int countSlots(List<String> ranges) {
-        int count = 0;
-        for (String range : ranges) {
-            if (range.startsWith("[") || range.isEmpty()) {
-                // The owner's ranges list a migrating slot as well.
-                continue;
-            }
-            int dash = range.indexOf('-');
-            count +=
-                    dash < 0
-                            ? 1
-                            : Integer.parseInt(range.substring(dash + 1))
-                                    - Integer.parseInt(range.substring(0, dash))
-                                    + 1;
-        }
-        return count;
+    private static Range parseRange(String text) {
+        String[] ends = text.split("-", -1);
+        return new Range(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]));
     }
 }

@@ -5,185 +5,137 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
-/// A small file system that only one node can see: it is mounted in a mount namespace that an idle process keeps open.
+/// A small file system for one node: ext4 on a loop device over a sparse file in the run's directory.
 ///
-/// It is ext4 on a loop device over a sparse file. Namespace, mount and device disappear when the idle process
-/// and the node have ended, which the run's watchdog makes sure of. The machine's own mounts are never touched.
-///
-/// Thread: one owner.
-public final class PrivateDisk implements AutoCloseable {
-    private static final Duration NAMESPACE_MAX = Duration.ofSeconds(10);
+/// The run's watchdog thaws and unmounts it. Thread: any.
+public final class PrivateDisk {
     private static final Duration UNMOUNT_MAX = Duration.ofSeconds(20);
 
     private final Path image;
     private final Path mount;
-    private final Process holder;
+    private boolean frozen;
 
-    private PrivateDisk(Path image, Path mount, Process holder) {
+    private PrivateDisk(Path image, Path mount) {
         this.image = image;
         this.mount = mount;
-        this.holder = holder;
     }
 
     /// {@return why this machine cannot provide a private disk; empty if it can}
     public static Optional<String> obstacle() {
-        if (!"root".equals(System.getProperty("user.name"))) {
-            return Optional.of("a private disk needs root");
-        }
-        for (String tool : List.of("mkfs.ext4", "unshare", "nsenter", "fsfreeze")) {
-            if (!Shell.attempt("", "sh", "-c", "command -v " + tool).succeeded()) {
-                return Optional.of(tool + " is not installed");
-            }
-        }
-        if (!Files.exists(Path.of("/dev/loop-control"))) {
-            return Optional.of("this kernel has no loop devices");
-        }
-        return Optional.empty();
+        return Shell.needsRoot("a private disk", "mkfs.ext4", "fsfreeze", "fallocate", "findmnt")
+                .or(() ->
+                        Files.exists(Path.of("/dev/loop-control"))
+                                ? Optional.empty()
+                                : Optional.of("this kernel has no loop devices"));
     }
 
-    /// Creates and mounts a disk.
-    ///
-    /// @param run the run whose watchdog removes the disk
-    /// @param bytes size of the disk, including what the file system itself needs
+    /// Creates and mounts a disk of `bytes`, including what the file system itself needs.
     static PrivateDisk create(RunDirectory run, String name, long bytes) {
-        Path image = run.path().resolve(name + ".img");
-        Path mount = run.path().resolve(name + ".disk");
-        try {
-            Files.createDirectories(mount);
-            Shell.run("truncate", "-s", Long.toString(bytes), image.toString());
-            Shell.run("mkfs.ext4", "-q", "-F", "-m", "0", image.toString());
-            Process holder =
-                    new ProcessBuilder(
-                                    "unshare",
-                                    "-m",
-                                    "--propagation",
-                                    "private",
-                                    "sleep",
-                                    "infinity")
-                            .redirectErrorStream(true)
-                            .redirectOutput(run.path().resolve(name + ".holder.log").toFile())
-                            .start();
-            run.addProcess(holder.pid());
-            var disk = new PrivateDisk(image, mount, holder);
-            disk.awaitNamespace();
-            disk.mount();
-            return disk;
-        } catch (IOException e) {
-            throw new HarnessException("cannot make a disk at " + image, e);
-        }
+        var disk =
+                new PrivateDisk(
+                        run.path().resolve(name + ".img"), run.path().resolve(name + ".disk"));
+        Shell.run("truncate", "-s", Long.toString(bytes), disk.image.toString());
+        Shell.run("mkfs.ext4", "-q", "-F", "-m", "0", "-b", "4096", disk.image.toString());
+        run.addMount(disk.mount);
+        disk.mount();
+        Shell.run("mkdir", disk.path().toString());
+        Shell.run("sync", "-f", disk.path().toString());
+        return disk;
     }
 
-    /// {@return the folder as the node sees it; outside the node's namespace it is empty}
+    /// {@return the directory for the server's files}
     Path path() {
-        return mount;
+        return mount.resolve("data");
     }
 
-    /// {@return the same folder as this process sees it}
-    public Path fromOutside() {
-        return Path.of("/proc/" + holder.pid() + "/root" + mount);
+    /// Cuts the power: nothing reaches the disk from now on, and data that was not synced is lost. Pause the node first.
+    public synchronized void cutPower() {
+        thaw();
+        FileSystemShutdown.withoutFlush(mount);
     }
 
-    /// {@return the command that runs `command` where the disk is mounted}
-    List<String> inside(List<String> command) {
-        List<String> inside =
-                new ArrayList<>(List.of("nsenter", "-t", Long.toString(holder.pid()), "-m", "--"));
-        inside.addAll(command);
-        return inside;
-    }
-
-    /// Cuts the power: nothing reaches the disk from now on, and data that was not synced is lost. Freeze the node first.
-    public void cutPower() {
-        FileSystemShutdown.withoutFlush(fromOutside());
-    }
-
-    /// Makes the file system read-only at once, as ext4 does when it finds an error in itself.
-    public void failReadOnly() {
-        String device = Shell.run(array("findmnt", "-n", "-o", "SOURCE", mount.toString())).strip();
-        Path trigger =
-                Path.of(
-                        "/sys/fs/ext4",
-                        device.substring(device.lastIndexOf('/') + 1),
-                        "trigger_fs_error");
+    /// Makes the file system read-only until [#remount], as ext4 does when it finds an error in itself.
+    public synchronized void failReadOnly() {
+        thaw();
+        String device = Shell.run("findmnt", "-n", "-o", "SOURCE", mount.toString()).strip();
         try {
-            Files.writeString(trigger, "a fault was wanted\n");
+            Files.writeString(
+                    Path.of(
+                            "/sys/fs/ext4",
+                            device.substring(device.lastIndexOf('/') + 1),
+                            "trigger_fs_error"),
+                    "injected fault\n");
         } catch (IOException e) {
             throw new HarnessException("cannot make " + device + " fail", e);
         }
     }
 
-    /// Blocks all writes and syncs for `duration`. The file system thaws by itself, even if this process dies.
-    public void freeze(Duration duration) {
-        String seconds = Double.toString(duration.toMillis() / 1e3);
-        String script =
-                "fsfreeze -f "
-                        + mount
-                        + " && { sleep "
-                        + seconds
-                        + "; fsfreeze -u "
-                        + mount
-                        + "; }";
-        try {
-            new ProcessBuilder(inside(List.of("setsid", "sh", "-c", script)))
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-        } catch (IOException e) {
-            throw new HarnessException("cannot freeze " + mount, e);
+    /// Blocks all writes until [#thaw].
+    public synchronized void freeze() {
+        if (!frozen) {
+            Shell.run("fsfreeze", "-f", mount.toString());
+            frozen = true;
         }
     }
 
+    /// Lets writes continue; does nothing if the disk is not frozen.
+    public synchronized void thaw() {
+        if (frozen) {
+            Shell.run("fsfreeze", "-u", mount.toString());
+            frozen = false;
+        }
+    }
+
+    /// Takes every free block until [#free].
+    public synchronized void fill() {
+        thaw();
+        // Each step ends with ENOSPC. The sync gives back blocks that were only reserved.
+        Shell.attempt(
+                "",
+                "sh",
+                "-c",
+                """
+                cd "$0" || exit
+                fallocate -l "$(stat -c %s "$1")" filler
+                for round in 1 2; do
+                  sync -f .
+                  dd if=/dev/zero of=filler-rest bs=4096 oflag=append conv=notrunc
+                done
+                """,
+                mount.toString(),
+                image.toString());
+        long usable = mount.toFile().getUsableSpace();
+        if (usable > 1 << 20) {
+            throw new HarnessException(mount + " still has " + usable + " free bytes");
+        }
+    }
+
+    /// Gives back the blocks that [#fill] took.
+    public synchronized void free() {
+        thaw();
+        Shell.run("rm", "-f", mount + "/filler", mount + "/filler-rest");
+        // Blocks can be used again only after the journal has recorded that they are free.
+        Shell.attempt("", "sync", mount.toString());
+    }
+
     /// Unmounts the file system and mounts it again, as after a reboot. No process may be using it.
-    public void remount() {
-        long deadlineNs = System.nanoTime() + UNMOUNT_MAX.toNanos();
-        Shell.Result result = Shell.attempt("", array("umount", mount.toString()));
-        while (!result.succeeded()) {
-            if (System.nanoTime() > deadlineNs) {
-                throw new HarnessException("cannot unmount " + mount + ": " + result.output());
-            }
-            pause();
-            result = Shell.attempt("", array("umount", mount.toString()));
+    public synchronized void remount() {
+        thaw();
+        if (!Cluster.await(
+                UNMOUNT_MAX, () -> Shell.attempt("", "umount", mount.toString()).succeeded())) {
+            throw new HarnessException("cannot unmount " + mount + "; kill the node first");
         }
         mount();
     }
 
-    /// Ends the idle process. The mount disappears with the last process in the namespace.
-    @Override
-    public void close() {
-        holder.destroyForcibly();
-    }
-
     private void mount() {
         Shell.run(
-                array("mount", "-o", "loop,errors=remount-ro", image.toString(), mount.toString()));
-    }
-
-    private String[] array(String... command) {
-        return inside(List.of(command)).toArray(String[]::new);
-    }
-
-    private void awaitNamespace() throws IOException {
-        Path own = Files.readSymbolicLink(Path.of("/proc/self/ns/mnt"));
-        Path theirs = Path.of("/proc/" + holder.pid() + "/ns/mnt");
-        long deadlineNs = System.nanoTime() + NAMESPACE_MAX.toNanos();
-        while (Files.readSymbolicLink(theirs).equals(own)) {
-            if (System.nanoTime() > deadlineNs) {
-                throw new HarnessException("no mount namespace after " + NAMESPACE_MAX);
-            }
-            pause();
-        }
-    }
-
-    private static void pause() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(20);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new HarnessException("interrupted while a disk changed", e);
-        }
+                "mount",
+                "-o",
+                "loop,errors=remount-ro,X-mount.mkdir",
+                image.toString(),
+                mount.toString());
     }
 }

@@ -16,19 +16,20 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The temporary folder of one run, the list of what the run created outside it, and the watchdog
 /// that removes all of that: on [#close], when this JVM dies, or when its heartbeat stops.
 ///
-/// The file `resources` has one line per process, network namespace or interface. Namespaces and
-/// interfaces are listed before they are created. The same script cleans up in every case, so every
+/// The file `resources` has one line per process, mount, network namespace or interface. All but
+/// processes are listed before they are created. The same script cleans up in every case, so every
 /// normal run also tests the clean-up after a crash. A run whose JVM is gone is removed by the next run.
 ///
 /// Thread: any.
 public final class RunDirectory implements AutoCloseable {
     private static final String PREFIX = "run-";
     private static final long HEARTBEAT_MS = 1_000;
-    private static final long CLEANUP_SECONDS = 30;
+    private static final long CLEANUP_SECONDS = 90;
 
     private final String id;
     private final Path path;
@@ -81,6 +82,32 @@ public final class RunDirectory implements AutoCloseable {
     /// {@return the folder}
     public Path path() {
         return path;
+    }
+
+    /// Starts a process that ends with the run, and appends its output to `log`.
+    Process start(List<String> command, @Nullable Path workingDir, Path log) {
+        try {
+            Process process =
+                    new ProcessBuilder(command)
+                            .directory(workingDir == null ? null : workingDir.toFile())
+                            .redirectErrorStream(true)
+                            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                            .start();
+            try {
+                addProcess(process.pid());
+            } catch (HarnessException e) {
+                Shell.killTree(process);
+                throw e;
+            }
+            return process;
+        } catch (IOException e) {
+            throw new HarnessException("cannot start " + command.getFirst(), e);
+        }
+    }
+
+    /// Notes a file system about to be mounted directly below the run's folder.
+    void addMount(Path mount) {
+        add("mount " + mount.getFileName());
     }
 
     /// Notes a process that was just started.

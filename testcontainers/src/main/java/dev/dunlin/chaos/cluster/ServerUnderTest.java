@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// An executable that takes redis-server's command line.
 ///
@@ -24,6 +26,19 @@ public record ServerUnderTest(ServerKind kind, String label, Path executable) {
     /// {@return the control group}
     public static ServerUnderTest redis() {
         return new ServerUnderTest(ServerKind.REDIS, "redis", REDIS_PATH);
+    }
+
+    /// {@return another server beside Dunlin, labelled from its `--version`, such as `valkey-9.1.2`}
+    public static ServerUnderTest control(Path executable) {
+        Path path = executable.toAbsolutePath().normalize();
+        Matcher version =
+                Pattern.compile("(\\w+) server v=(\\S+)")
+                        .matcher(Shell.attempt("", path.toString(), "--version").output());
+        String label =
+                version.find()
+                        ? version.group(1).toLowerCase(Locale.ROOT) + "-" + version.group(2)
+                        : String.valueOf(path.getFileName());
+        return new ServerUnderTest(ServerKind.CONTROL, label, path);
     }
 
     /// {@return Dunlin's node, started by this launcher}
@@ -55,6 +70,9 @@ public record ServerUnderTest(ServerKind kind, String label, Path executable) {
     ///
     /// Nothing is saved but `nodes.conf`, unless `settings` say so: these tests are about replication and elections.
     List<String> command(String host, int port, Path dir, ClusterSettings settings) {
+        if (!settings.options().clustered()) {
+            return standalone(host, port, dir, settings.directives());
+        }
         List<String> command = begin(host, port, dir);
         directive(command, "save", "");
         directive(command, "appendonly", "no");
@@ -72,7 +90,8 @@ public record ServerUnderTest(ServerKind kind, String label, Path executable) {
     }
 
     /// {@return the command that starts a node that belongs to no cluster; `directives` win over the harness's own}
-    List<String> standalone(String host, int port, Path dir, Map<String, String> directives) {
+    private List<String> standalone(
+            String host, int port, Path dir, Map<String, String> directives) {
         List<String> command = begin(host, port, dir);
         directives.forEach((name, value) -> directive(command, name, value));
         return command;

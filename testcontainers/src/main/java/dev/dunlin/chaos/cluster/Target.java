@@ -2,20 +2,20 @@
 package dev.dunlin.chaos.cluster;
 
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Where nodes run, and which faults the network between them can have.
+/// Where nodes run, and which faults they can have.
 ///
-/// Everything that an environment creates is listed in its [RunDirectory]. [#close]
-/// removes it, or a watchdog process does if this JVM dies first.
+/// [#close] removes everything that a target has created. A watchdog process does so if this JVM dies first.
 public interface Target extends AutoCloseable {
-    /// {@return its name for reports: `process` or `netns`}
+    /// {@return one of the names in [Targets]}
     String name();
 
-    /// {@return the faults it can inject}
-    Set<Capability> faults();
+    /// {@return what it can do on this machine}
+    Set<Capability> capabilities();
 
     /// Creates a node, not yet started.
     ///
@@ -25,13 +25,26 @@ public interface Target extends AutoCloseable {
     /// {@return the nodes created so far}
     List<ChaosNode> nodes();
 
-    /// {@return the local address that clients of `group` bind to, created on first use; null when the environment
+    /// {@return the local address that clients of `group` bind to, created on first use; null when the target
     /// cannot tell clients apart}
     @Nullable InetAddress clientAddress(String group);
 
-    /// Cuts exactly these links and restores all others. An empty set heals everything.
-    /// Idempotent; returns when the rules are in place.
-    void cut(Set<Link> links);
+    /// {@return the network between nodes and clients}
+    Network network();
+
+    /// {@return a directory that is removed with the target}
+    Path scratchDir();
+
+    /// Starts a background program that ends with the run, even if this JVM dies. Its output is appended to `log`.
+    Tool startTool(Path log, List<String> command);
+
+    /// Cuts exactly these links and removes all other filters.
+    default void cut(Set<Link> links) {
+        network().clear();
+        if (!links.isEmpty()) {
+            network().apply(links, Network.Channel.ALL, new Network.Action.Drop(1));
+        }
+    }
 
     /// Stops every node and removes everything.
     @Override

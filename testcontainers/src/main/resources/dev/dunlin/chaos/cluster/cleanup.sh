@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Removes what one chaos run created: processes, network namespaces, interfaces, and the run's folder.
+# Removes what one chaos run created: processes, mounts, network namespaces, interfaces, and the run's folder.
 #
 #   cleanup.sh watch DIR   waits until standard input ends or is silent for 20 s (the JVM died or hangs), then cleans up
 #   cleanup.sh now DIR     cleans up
@@ -22,12 +22,33 @@ same_process() { # pid start-ticks
     [[ ${fields[19]} == "$2" && ${fields[0]} != Z ]]
 }
 
+kill_tree() {
+    local children child
+    children=$(cat "/proc/$1"/task/*/children 2>/dev/null)
+    kill -KILL "$1" 2>/dev/null
+    for child in $children; do
+        kill_tree "$child"
+    done
+}
+
+# A frozen file system blocks the end of its writers, and would outlive its mount.
+unmount() {
+    for _ in {1..100}; do
+        grep -qF "/${dir##*/}/$1 " /proc/self/mounts || return 0
+        fsfreeze -u "$dir/$1" 2>/dev/null
+        umount "$dir/$1" 2>/dev/null || sleep 0.1
+    done
+    echo "cannot unmount $dir/$1"
+    return 1
+}
+
 left=0
 if [[ -f $dir/resources ]]; then
     while read -r kind name start; do
-        if [[ $kind == pid ]] && same_process "$name" "$start"; then
-            kill -KILL "$name" 2>/dev/null
-        fi
+        case $kind in
+            pid) same_process "$name" "$start" && kill_tree "$name" ;;
+            mount) grep -qF "/${dir##*/}/$name " /proc/self/mounts && fsfreeze -u "$dir/$name" 2>/dev/null ;;
+        esac
     done <"$dir/resources"
     while read -r kind name start; do
         [[ $kind == pid ]] || continue
@@ -38,10 +59,14 @@ if [[ -f $dir/resources ]]; then
         if same_process "$name" "$start"; then
             echo "process $name does not end" && left=1
         fi
+        # libfaketime removes these only when its process ends normally.
+        [[ -d /proc/$name ]] && [[ $(cut -d')' -f2 "/proc/$name/stat") != " Z"* ]] ||
+            rm -f "/dev/shm/faketime_shm_$name" "/dev/shm/sem.faketime_sem_$name"
     done <"$dir/resources"
     # A namespace takes its own ends of the wires with it; only then can the host's ends be judged.
     while read -r kind name _; do
         case $kind in
+            mount) unmount "$name" || left=1 ;;
             netns) [[ ! -e /run/netns/$name ]] || ip netns del "$name" || left=1 ;;
             link) ip link show "$name" &>/dev/null && { ip link del "$name" || ! ip link show "$name" &>/dev/null || left=1; } ;;
         esac

@@ -16,7 +16,7 @@ final class OrphanMaker {
                         "n1", ServerUnderTest.redis(), new ClusterSettings(3, 1, 1000, Map.of()));
         node.start();
         node.pause();
-        System.out.println("READY " + node.pid() + " " + node.dir());
+        System.out.println("READY " + node.pid() + " " + node.dataDir().getParent());
         System.out.flush();
         new CountDownLatch(1).await();
     }
