@@ -1,0 +1,20 @@
+# SPDX-License-Identifier: Apache-2.0
+name: Toolchain
+description: Installs JDK 25 and Go, and lets commands under sudo find them.
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: "25"
+    - uses: actions/setup-go@v6
+      with:
+        go-version: stable
+        cache: false
+    # sudo replaces the PATH and drops JAVA_HOME. The launchers look in /usr/lib/jvm.
+    - shell: bash
+      run: |
+        sudo ln -sfn "$JAVA_HOME" /usr/lib/jvm/dunlin-25
+        sudo ln -sf "$(go env GOROOT)"/bin/{go,gofmt} /usr/local/bin/
+        sudo git config --system --add safe.directory "$GITHUB_WORKSPACE"

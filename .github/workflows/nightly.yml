@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: Apache-2.0
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+# Each long step has a shorter timeout than its job, so that the reports are still uploaded.
+jobs:
+  faults:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 130
+    strategy:
+      fail-fast: false
+      matrix:
+        nemesis:
+          - partition,network
+          - kill,restart,pause
+          - disk,clock
+          - operations,partition,kill
+          - all
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      - run: sudo bin/dev setup && sudo bin/lib/porcupine
+      - run: >-
+          sudo bin/dev chaos --target docker --workload all --nemesis ${{ matrix.nemesis }}
+          --minutes 60 --seed "$GITHUB_RUN_ID" --require-porcupine --out target/chaos
+        timeout-minutes: 115
+      - if: always()
+        uses: ./.github/actions/upload-reports
+        with:
+          name: faults-${{ matrix.nemesis }}
+
+  control-group:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      - run: sudo bin/dev setup && sudo bin/lib/porcupine
+      - name: Install Redis and Valkey from conda-forge
+        run: |
+          "$CONDA/bin/conda" create -y -q -p "$RUNNER_TEMP/redis" --override-channels -c conda-forge redis-server=8.8.0
+          "$CONDA/bin/conda" create -y -q -p "$RUNNER_TEMP/valkey" --override-channels -c conda-forge valkey-server=9.1.0
+      - run: >-
+          sudo bin/dev chaos --target netns --workload all --nemesis partition,kill,pause
+          --beside "$RUNNER_TEMP/redis/bin/redis-server" --beside "$RUNNER_TEMP/valkey/bin/valkey-server"
+          --minutes 10 --seed "$GITHUB_RUN_ID" --shrink 0 --require-porcupine --out target/chaos
+        timeout-minutes: 70
+      - if: always()
+        uses: ./.github/actions/upload-reports
+        with:
+          name: control-group
+
+  planted-bugs:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 130
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      - run: sudo bin/dev setup && sudo bin/lib/porcupine
+      - run: sudo bin/dev planted-bugs
+        timeout-minutes: 115
+      - if: always()
+        uses: ./.github/actions/upload-reports
+        with:
+          name: planted-bugs

@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: Apache-2.0
+name: Pull request
+
+on:
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: pull-request-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  gate:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      # Network namespaces, firewall rules and mounts need root.
+      - run: sudo .ci/run
+        timeout-minutes: 110
+      - if: failure()
+        uses: ./.github/actions/upload-reports
+        with:
+          name: reports
