@@ -14,6 +14,7 @@ import (
 
 const (
 	maxLineBytes = 64 << 20
+	batchBytes   = 1 << 20
 	// The return index of an operation whose outcome is unknown.
 	never = math.MaxInt64
 )
@@ -47,6 +48,7 @@ type event struct {
 	Function string `json:"f"`
 	Key      string `json:"key"`
 	Value    string `json:"v"`
+	err      error
 }
 
 type reader struct {
@@ -72,15 +74,15 @@ func readFile(path string) ([]*history, error) {
 		return nil, fmt.Errorf("%s, line 1: expected the header of a history", path)
 	}
 	number := 2
-	for ; lines.Scan(); number++ {
-		if err = r.add(lines.Bytes()); err != nil {
-			break
+	for batch := decodeBatch(lines); len(batch) > 0; batch = decodeBatch(lines) {
+		for i := range batch {
+			if err := r.add(&batch[i]); err != nil {
+				return nil, fmt.Errorf("%s, line %d: %w", path, number, err)
+			}
+			number++
 		}
 	}
-	if err == nil {
-		err = lines.Err()
-	}
-	if err != nil {
+	if err := lines.Err(); err != nil {
 		return nil, fmt.Errorf("%s, line %d: %w", path, number, err)
 	}
 	for _, h := range r.histories {
@@ -95,10 +97,20 @@ func readFile(path string) ([]*history, error) {
 	return r.histories, nil
 }
 
-func (r *reader) add(line []byte) error {
-	var e event
-	if err := json.Unmarshal(line, &e); err != nil {
-		return err
+// decodeBatch decodes the next lines in parallel. Decoding is the largest cost of a check.
+func decodeBatch(lines *bufio.Scanner) []event {
+	var texts [][]byte
+	for size := 0; size < batchBytes && lines.Scan(); size += len(lines.Bytes()) + 1 {
+		texts = append(texts, append([]byte(nil), lines.Bytes()...))
+	}
+	events := make([]event, len(texts))
+	inParallel(len(texts), func(i int) { events[i].err = json.Unmarshal(texts[i], &events[i]) })
+	return events
+}
+
+func (r *reader) add(e *event) error {
+	if e.err != nil {
+		return e.err
 	}
 	if e.Index == nil || *e.Index <= r.lastIndex {
 		return errors.New("the index i is missing or does not increase")
@@ -108,7 +120,7 @@ func (r *reader) add(line []byte) error {
 		return nil
 	}
 	if e.Kind == "invoke" {
-		return r.invoke(&e)
+		return r.invoke(e)
 	}
 	o := r.open[e.Process]
 	if o == nil {

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"sort"
 	"strconv"
 	"strings"
 )
@@ -43,14 +42,15 @@ func remove(list *string, element string) bool {
 
 // insert adds an element to a sorted list, and returns false if it was already there.
 func insert(list *string, element string) bool {
-	all := elements(*list)
-	i := sort.SearchStrings(all, element)
-	if i < len(all) && all[i] == element {
-		return false
+	for rest := *list; rest != ""; {
+		offset := len(*list) - len(rest)
+		if next := pop(&rest); next == element {
+			return false
+		} else if next > element {
+			*list = (*list)[:offset] + element + "," + (*list)[offset:]
+			return true
+		}
 	}
-	all = append(all, "")
-	copy(all[i+1:], all[i:])
-	all[i] = element
-	*list = strings.Join(all, ",")
+	push(list, element)
 	return true
 }

@@ -15,6 +15,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/anishathalye/porcupine"
@@ -56,28 +57,13 @@ func run(args []string, stdout, stderr io.Writer) int {
 
 func checkAll(histories []*history, keyLimit time.Duration, end time.Time) report {
 	results := make([]porcupine.CheckResult, len(histories))
-	work := make(chan int)
-	var workers sync.WaitGroup
-	// Each hard key needs much memory, so the number of workers is bounded.
-	for w := 0; w < runtime.NumCPU() && w < 4; w++ {
-		workers.Add(1)
-		go func() {
-			defer workers.Done()
-			for i := range work {
-				deadline := time.Now().Add(keyLimit)
-				if deadline.After(end) {
-					deadline = end
-				}
-				results[i] = check(histories[i], deadline)
-			}
-		}()
-	}
-	for i := range histories {
-		work <- i
-	}
-	close(work)
-	workers.Wait()
-
+	inParallel(len(histories), func(i int) {
+		deadline := time.Now().Add(keyLimit)
+		if deadline.After(end) {
+			deadline = end
+		}
+		results[i] = check(histories[i], deadline)
+	})
 	r := report{Keys: len(histories), Illegal: []keyID{}, Undecided: []keyID{}}
 	for i, h := range histories {
 		r.Operations += len(h.operations)
@@ -89,4 +75,20 @@ func checkAll(histories []*history, keyLimit time.Duration, end time.Time) repor
 		}
 	}
 	return r
+}
+
+// inParallel runs the tasks 0 to count-1. A hard key needs much memory, so at most four run at once.
+func inParallel(count int, task func(int)) {
+	var taken atomic.Int64
+	var workers sync.WaitGroup
+	for w := 0; w < runtime.NumCPU() && w < 4; w++ {
+		workers.Add(1)
+		go func() {
+			defer workers.Done()
+			for n := int(taken.Add(1)); n <= count; n = int(taken.Add(1)) {
+				task(n - 1)
+			}
+		}()
+	}
+	workers.Wait()
 }
