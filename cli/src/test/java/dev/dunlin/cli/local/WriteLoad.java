@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
+import io.lettuce.core.cluster.PartitionSelectorException;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /// Clients that write all the time, each to its own keys, and record what was acknowledged.
 ///
@@ -61,8 +63,9 @@ final class WriteLoad implements AutoCloseable {
         long value = 0;
         while (!stopped.get()) {
             String key = "w" + writer + ":" + value % KEYS_PER_WRITER;
+            String text = Long.toString(value);
             try {
-                connection.sync().set(key, Long.toString(value));
+                routed(() -> connection.sync().set(key, text));
                 acknowledged.put(key, value);
                 writes.incrementAndGet();
             } catch (RuntimeException e) {
@@ -71,6 +74,22 @@ final class WriteLoad implements AutoCloseable {
                 acknowledged.remove(key);
             }
             value++;
+        }
+    }
+
+    /// Repeats a command that Lettuce did not send because its topology has no owner for the slot. It can read such a topology
+    /// during a failover, and keeps it until the next refresh. Errors from a node are not retried.
+    private static String routed(Supplier<String> command) {
+        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
+        while (true) {
+            try {
+                return command.get();
+            } catch (PartitionSelectorException noOwner) {
+                if (System.nanoTime() > deadlineNs) {
+                    throw noOwner;
+                }
+                LockSupport.parkNanos(10_000_000);
+            }
         }
     }
 
@@ -100,7 +119,7 @@ final class WriteLoad implements AutoCloseable {
     List<String> lostOrWrong() {
         var wrong = new ArrayList<String>();
         acknowledged.forEach((key, value) -> {
-            String found = connection.sync().get(key);
+            String found = routed(() -> connection.sync().get(key));
             if (!Long.toString(value).equals(found)) {
                 wrong.add(key + " is " + found + ", acknowledged " + value);
             }

@@ -77,8 +77,26 @@ public final class RespServer implements AutoCloseable {
 
     /// Opens the ports on all addresses of `bind`, and the Unix socket. Clients can connect at once, so everything that they need must be ready before.
     ///
+    /// It all happens in one task of the loop, so a client that gets a reply on one socket finds the others open.
+    ///
     /// @throws IOException naming the address that could not be bound, or when there are too few file handles
     public void bind() throws IOException {
+        var bound =
+                loop.eventLoop()
+                        .submit(() -> {
+                            bindAll();
+                            return true;
+                        })
+                        .awaitUninterruptibly();
+        switch (bound.cause()) {
+            case null -> {}
+            case IOException refused -> throw refused;
+            case RuntimeException failed -> throw failed;
+            case Throwable failed -> throw new IllegalStateException("cannot listen", failed);
+        }
+    }
+
+    private void bindAll() throws IOException {
         limitClients();
         settings.onChange(() -> move("Failed to bind to specified addresses."), Directives.BIND);
         settings.onChange(

@@ -7,6 +7,7 @@ import dev.dunlin.clusterbus.transport.AcceptPause;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,8 +51,13 @@ public final class UnixListener implements AutoCloseable {
                 bootstrap
                         .channel(transport.unixServerChannel())
                         .handler(new AcceptPause("clients on " + file))
-                        .bind(transport.unixAddress(file))
+                        .register()
                         .awaitUninterruptibly();
+        // On the loop both steps are complete when they return, unlike `ServerBootstrap.bind`.
+        if (bound.isSuccess()) {
+            bound = bound.channel().bind(transport.unixAddress(file)).awaitUninterruptibly();
+            bound.addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        }
         if (!bound.isSuccess()) {
             throw refusal(file, String.valueOf(bound.cause().getMessage()));
         }

@@ -404,9 +404,12 @@ public final class Node implements AutoCloseable, NodeServices {
         stallWatch = new StallWatch(StallWatch.POLL_MS, loop::idleMs, persistence::savedBytes);
         server = new RespServer(loop, transport, settings, network, clients, processor, stats);
         undo.addFirst(server::close);
-        server.bind();
         health = new NodeHealth(loop::idleMs);
         http = Endpoints.open(transport, loop, context, health, network::certificates);
+        if (http != null) {
+            undo.addFirst(http::close);
+        }
+        server.bind();
         undo.clear();
         undo.add(this::close);
         // The bus considers a loop that does not turn stalled, so the

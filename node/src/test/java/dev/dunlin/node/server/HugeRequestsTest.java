@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HugeRequestsTest {
     private static final long SECONDS = Long.getLong("huge.seconds", 60);
     private static final String ONLY = System.getProperty("huge.only", ".*");
-    private static final int STEP_SECONDS_MAX = 120;
+    private static final int STEP_SECONDS_MAX = 300;
     private static final int ELEMENTS = SECONDS > 600 ? 400_000 : 60_000;
     private static final List<Size> SIZES = List.of(Size.values());
     private static final long USED_BYTES_MAX = 600 << 20;

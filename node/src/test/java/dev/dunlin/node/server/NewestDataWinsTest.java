@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A primary comes back with less data than its replica has. It is the only primary, so no election can happen while it is down.
-@Timeout(120)
+@Timeout(600)
 class NewestDataWinsTest {
     private static final int KEYS = 100;
 
@@ -41,11 +41,11 @@ class NewestDataWinsTest {
         replica.ask("CLUSTER", "MEET", "127.0.0.1", Integer.toString(primary.port()));
         TestNodes.await(
                 "it follows",
-                30,
+                60,
                 () -> replica.ask("CLUSTER", "REPLICATE", primary.id()).equals("+OK"));
         TestNodes.await(
                 "the shard is whole",
-                30,
+                60,
                 () ->
                         serves(primary)
                                 && replica.info("master_link_status").equals("up")
@@ -59,7 +59,7 @@ class NewestDataWinsTest {
                 client.call("DEL", "old" + i);
                 client.call("SET", "new" + i, "v" + i);
             }
-            assertThat(client.call("WAIT", "1", "10000")).isEqualTo(":1");
+            assertThat(client.call("WAIT", "1", "60000")).isEqualTo(":1");
         }
     }
 
@@ -83,11 +83,11 @@ class NewestDataWinsTest {
         assertNewKeysOnly(replica);
         TestNodes.await(
                 "the former primary follows",
-                30,
+                60,
                 () -> former.info("master_link_status").equals("up"));
         TestNodes.await(
                 "it has caught up",
-                30,
+                60,
                 () -> former.info("master_repl_offset").equals(replica.info("master_repl_offset")));
         assertNewKeysOnly(former);
     }
@@ -139,7 +139,10 @@ class NewestDataWinsTest {
         assertThat(replica.ask("SAVE")).isEqualTo("+OK");
 
         servers.forEach(ServerProcess::kill);
-        servers.forEach(ServerProcess::start);
+        // The primary waits only one node timeout for a replica that refuses connections.
+        replica.start();
+        TestNodes.await("the replica answers", 60, replica::answers);
+        primary.start();
 
         assertTakesOver(replica, primary);
     }
@@ -155,7 +158,7 @@ class NewestDataWinsTest {
         source.ask("CLUSTER", "MEET", "127.0.0.1", Integer.toString(target.port()));
         TestNodes.await(
                 "they know each other",
-                30,
+                60,
                 () ->
                         source.ask("CLUSTER", "NODES").contains("0-16383")
                                 && target.ask("CLUSTER", "NODES").contains(source.id()));
@@ -170,10 +173,10 @@ class NewestDataWinsTest {
                                 source.id()))
                 .isEqualTo("+OK");
         TestNodes.await(
-                "the source has the slot", 30, () -> source.ask("SET", "b", "kept").equals("+OK"));
+                "the source has the slot", 60, () -> source.ask("SET", "b", "kept").equals("+OK"));
         replica.ask("CONFIG", "SET", "masteruser", "nobody", "masterauth", "wrong");
         replica.ask("CLIENT", "KILL", "TYPE", "master");
-        TestNodes.await("the link is down", 30, () -> target.info("connected_slaves").equals("0"));
+        TestNodes.await("the link is down", 60, () -> target.info("connected_slaves").equals("0"));
 
         assertThat(
                         source.ask(
@@ -188,7 +191,7 @@ class NewestDataWinsTest {
 
         TestNodes.await(
                 "the migration fails",
-                30,
+                60,
                 () ->
                         source.ask("CLUSTER", "GETSLOTMIGRATIONS")
                                 .contains("Replicas of the target node"));

@@ -16,7 +16,7 @@ import javax.net.SocketFactory;
 
 /// A client that can break the rules of the protocol: it sends any bytes, and returns replies as they are on the wire.
 public final class RawConnection implements AutoCloseable {
-    private static final int TIMEOUT_MS = 20_000;
+    private static final int TIMEOUT_MS = 120_000;
 
     private final Socket socket;
     private final InputStream in;

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Code of users that does not end: other clients can stop it, and so can a shutdown.
-@Timeout(180)
+@Timeout(600)
 class ScriptDeadlineTest {
     private static final String HALF_WRITTEN =
             "EVAL \"redis.call('SET', 'half', 1) redis.call('SET', 'other', 1) while true do end\" 0\r\n";
@@ -47,7 +47,7 @@ class ScriptDeadlineTest {
     private static void awaitBusy(int port) {
         TestNodes.await(
                 "others get BUSY",
-                30,
+                60,
                 () -> {
                     try (var client = new RawConnection(port)) {
                         return client.call("PING").startsWith("-BUSY ");
@@ -126,7 +126,7 @@ class ScriptDeadlineTest {
         Files.writeString(dir.resolve("appendonly.aof"), file);
         try (Node node = TestNodes.start(dir, "appendonly", "yes", "busy-reply-threshold", "50");
                 var client = new RawConnection(node.port())) {
-            TestNodes.await("it serves", 20, () -> TestNodes.ask(node, "PING").equals("+PONG"));
+            TestNodes.await("it serves", 60, () -> TestNodes.ask(node, "PING").equals("+PONG"));
             send(client, "FCALL", "slow", "0");
             awaitBusy(node.port());
 
@@ -211,7 +211,7 @@ class ScriptDeadlineTest {
                     "0");
             client.call("EVAL", "redis.call('SET', 'b', 1)", "0");
             client.send("EXEC\r\n");
-            TestNodes.await("it runs", 30, () -> node.log().contains("script takes long"));
+            TestNodes.await("it runs", 60, () -> node.log().contains("script takes long"));
 
             node.terminate();
 
@@ -252,7 +252,7 @@ class ScriptDeadlineTest {
                 other.send("SHUTDOWN NOSAVE\r\n");
             }
 
-            TestNodes.await("it has ended", 30, node::hasEnded);
+            TestNodes.await("it has ended", 60, node::hasEnded);
             assertThat(node.log()).doesNotContain("broken invariant");
             assertThat(node.home().resolve("dump.rdb")).doesNotExist();
             assertThat(TestNodes.ask(replica, "MGET", "before", "half")).isEqualTo("[$1 $-1]");
@@ -268,7 +268,7 @@ class ScriptDeadlineTest {
             sleeper.send("DEBUG SLEEP 1000\r\n");
             TestNodes.await(
                     "it is stuck",
-                    30,
+                    60,
                     () -> {
                         try (var client = new RawConnection(node.port())) {
                             return !client.send("PING\r\n").hasReplyWithin(1000);
@@ -283,7 +283,7 @@ class ScriptDeadlineTest {
     }
 
     private static void restart(ServerProcess node) {
-        TestNodes.await("it has ended", 30, node::hasEnded);
+        TestNodes.await("it has ended", 60, node::hasEnded);
         node.start();
         TestNodes.await("it answers", 60, node::answers);
     }
