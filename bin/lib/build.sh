@@ -11,6 +11,7 @@ sources_of() {
   case $1 in
     node) echo "clusterbus node" ;;
     cli) echo "clusterbus node controlplane backup cli" ;;
+    chaos-tests) echo "testcontainers chaos-tests" ;;
     *) echo "clusterbus node $1" ;;
   esac
 }

@@ -11,8 +11,11 @@ public final class HashSlot {
 
     private HashSlot() {}
 
-    /// {@return the slot of a key without braces}
-    public static int of(String tag) {
+    /// {@return the slot of a key; of its hash tag, if it has one}
+    public static int of(String key) {
+        int open = key.indexOf('{');
+        int close = open < 0 ? -1 : key.indexOf('}', open);
+        String tag = close > open + 1 ? key.substring(open + 1, close) : key;
         int crc = 0;
         for (byte next : tag.getBytes(StandardCharsets.UTF_8)) {
             crc ^= (next & 0xff) << 8;

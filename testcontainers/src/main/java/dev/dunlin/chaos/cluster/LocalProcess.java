@@ -5,15 +5,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A server as a child process. Every change returns only when the kernel shows it.
+/// A server as a child process.
 final class LocalProcess implements NodeProcess {
-    private static final Duration SIGNAL_MAX = Duration.ofSeconds(20);
-
     private final List<String> command;
     private final Path dir;
     private final RunDirectory run;
@@ -73,16 +69,8 @@ final class LocalProcess implements NodeProcess {
     }
 
     @Override
-    public void pause() {
-        Shell.run("kill", "-STOP", Long.toString(serverPid));
-        // A process that waits for a stalled disk (D) stops before it runs again.
-        await("stop", () -> "TDZ".indexOf(state()) >= 0);
-    }
-
-    @Override
-    public void resume() {
-        Shell.attempt("", "kill", "-CONT", Long.toString(serverPid));
-        await("continue", () -> state() != 'T');
+    public void signal(String name) {
+        Shell.attempt("", "kill", "-" + name, Long.toString(serverPid));
     }
 
     @Override
@@ -91,16 +79,6 @@ final class LocalProcess implements NodeProcess {
             return new String(Files.readAllBytes(dir.resolve("node.log")), StandardCharsets.UTF_8);
         } catch (IOException _) {
             return "";
-        }
-    }
-
-    private char state() {
-        return ProcStat.of(serverPid).map(ProcStat::state).orElse('Z');
-    }
-
-    private void await(String what, BooleanSupplier condition) {
-        if (!Cluster.await(SIGNAL_MAX, Duration.ofMillis(1), condition)) {
-            throw new HarnessException("process " + serverPid + " of " + dir + " does not " + what);
         }
     }
 }

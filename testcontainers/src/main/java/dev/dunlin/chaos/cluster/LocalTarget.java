@@ -5,10 +5,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -56,15 +58,31 @@ abstract class LocalTarget implements Target {
                 clock.environment().forEach((key, value) -> command.add(key + "=" + value));
             }
             command.addAll(settings.options().launcher());
-            command.addAll(
-                    server.command(address.getHostString(), address.getPort(), dataDir, settings));
+            command.addAll(serverCommand());
             return command;
+        }
+
+        List<String> serverCommand() {
+            return server.command(address.getHostString(), address.getPort(), dataDir, settings);
         }
     }
 
     abstract InetSocketAddress allocateAddress(String name);
 
     abstract NodeProcess createProcess(NodeSpec spec);
+
+    /// {@return the server as a child process, started after `prefix`}
+    NodeProcess childProcess(NodeSpec spec, String... prefix) {
+        if (spec.server().kind() == ServerKind.DUNLIN && spec.clock() != null && nodes.isEmpty()) {
+            // The launcher may have to build, and to record its class cache. That must not happen
+            // under the fake clock.
+            Shell.run(
+                    Duration.ofMinutes(10),
+                    Map.of(),
+                    List.of(spec.server().executable().toString(), "--version"));
+        }
+        return new LocalProcess(spec.command(prefix), spec.dir(), run);
+    }
 
     @Override
     public Set<Capability> capabilities() {
@@ -104,7 +122,13 @@ abstract class LocalTarget implements Target {
 
     @Override
     public void close() {
-        run.close();
+        try {
+            network().clear();
+        } catch (HarnessException _) {
+            // Rules end with their namespaces. Clearing only ends the threads of delays.
+        } finally {
+            run.close();
+        }
     }
 
     private static Path createDirectory(Path path) {

@@ -68,7 +68,7 @@ final class NetnsTarget extends LocalTarget {
         ipIn(namespace, "addr add " + host + "/24 dev eth0\nlink set eth0 up\nlink set lo up\n");
         Path path = Path.of("/run/netns", namespace);
         filters.setNamespace(spec.name(), path);
-        return new LocalProcess(spec.command("nsenter", "--net=" + path), spec.dir(), run);
+        return childProcess(spec, "nsenter", "--net=" + path);
     }
 
     @Override

@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.cluster;
 
-/// How a target runs the server of one node. [ChaosNode] makes one change at a time.
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+
+/// How a target runs the server of one node. [ChaosNode] makes one change at a time, and each returns only when the kernel
+/// shows it.
 interface NodeProcess {
     void start();
 
     /// Does nothing if the server is gone.
     void kill();
 
-    void pause();
-
-    /// Does nothing if the server is not paused.
-    void resume();
+    /// Sends a signal such as `STOP`; does nothing if the server is gone.
+    void signal(String name);
 
     boolean isRunning();
 
@@ -22,4 +24,25 @@ interface NodeProcess {
 
     /// Takes the process id that the server reports. It differs from the started one when a launcher keeps running.
     default void adoptServerPid(long pid) {}
+
+    default void pause() {
+        signal("STOP");
+        // A process that waits for a stalled disk (D) stops before it runs again.
+        await("stop", () -> "TDZ".indexOf(state()) >= 0);
+    }
+
+    default void resume() {
+        signal("CONT");
+        await("continue", () -> state() != 'T');
+    }
+
+    default void await(String what, BooleanSupplier condition) {
+        if (!Cluster.await(Duration.ofSeconds(30), Duration.ofMillis(2), condition)) {
+            throw new HarnessException("process " + pid() + " does not " + what);
+        }
+    }
+
+    private char state() {
+        return ProcStat.of(pid()).map(ProcStat::state).orElse('Z');
+    }
 }

@@ -4,6 +4,7 @@ package dev.dunlin.chaos.cluster;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -69,9 +70,12 @@ final class PacketFilters implements Network {
 
     /// {@return what packet filters can do on this machine}
     static Set<Capability> capabilities() {
-        return obstacle().isPresent()
-                ? Set.of()
-                : Set.of(Capability.PARTITION, Capability.CLIENT_GROUPS);
+        if (obstacle().isPresent()) {
+            return Set.of();
+        }
+        return refusal("-j NFQUEUE --queue-bypass").isPresent()
+                ? Set.of(Capability.PARTITION, Capability.CLIENT_GROUPS)
+                : Set.of(Capability.PARTITION, Capability.CLIENT_GROUPS, Capability.PACKET_DELAY);
     }
 
     /// Tries a rule in a network namespace that ends with the command.
@@ -161,6 +165,9 @@ final class PacketFilters implements Network {
             Parallel.forEach(
                     rules.keySet(),
                     namespace -> {
+                        if (action instanceof Action.Delay(Duration time)) {
+                            chain.delays.add(new PacketDelay(namespace, filters, time));
+                        }
                         restore(namespace, head + rules.get(namespace));
                         chain.installed.add(namespace);
                     });
@@ -190,7 +197,7 @@ final class PacketFilters implements Network {
                     " --tcp-flags SYN,RST NONE"
                             + sample(probability)
                             + " -j REJECT --reject-with tcp-reset";
-            case Action.Delay _ -> throw new HarnessException("this target cannot delay packets");
+            case Action.Delay _ -> " -j NFQUEUE --queue-bypass --queue-num " + (filters & 0xffff);
         };
     }
 
@@ -214,6 +221,7 @@ final class PacketFilters implements Network {
     private final class Chain implements Filter {
         private final String name;
         private final Set<Path> installed = ConcurrentHashMap.newKeySet();
+        private final Set<PacketDelay> delays = ConcurrentHashMap.newKeySet();
         private final AtomicLong packets = new AtomicLong();
 
         Chain(String name) {
@@ -223,7 +231,11 @@ final class PacketFilters implements Network {
         @Override
         public long remove() {
             synchronized (PacketFilters.this) {
-                Parallel.forEach(List.copyOf(installed), this::removeFrom);
+                try {
+                    Parallel.forEach(List.copyOf(installed), this::removeFrom);
+                } finally {
+                    delays.forEach(PacketDelay::close);
+                }
                 chains.remove(this);
                 return packets.get();
             }

@@ -2,6 +2,8 @@
 package dev.dunlin.chaos.cluster;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.ValueLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +14,11 @@ import java.util.Optional;
 /// The run's watchdog thaws and unmounts it. Thread: any.
 public final class PrivateDisk {
     private static final Duration UNMOUNT_MAX = Duration.ofSeconds(20);
+
+    /// `_IOR('X', 125, __u32)`, and its flag for not even flushing the journal.
+    private static final long FS_IOC_SHUTDOWN = 0x8004587dL;
+
+    private static final int NO_LOG_FLUSH = 2;
 
     private final Path image;
     private final Path mount;
@@ -53,7 +60,13 @@ public final class PrivateDisk {
     /// Cuts the power: nothing reaches the disk from now on, and data that was not synced is lost. Pause the node first.
     public synchronized void cutPower() {
         thaw();
-        FileSystemShutdown.withoutFlush(mount);
+        try (Arena arena = Arena.ofConfined()) {
+            Libc.callOn(
+                    mount,
+                    "ioctl",
+                    FS_IOC_SHUTDOWN,
+                    arena.allocateFrom(ValueLayout.JAVA_INT, NO_LOG_FLUSH).address());
+        }
     }
 
     /// Makes the file system read-only until [#remount], as ext4 does when it finds an error in itself.

@@ -38,7 +38,7 @@ final class ProcessTarget extends LocalTarget {
 
     @Override
     NodeProcess createProcess(NodeSpec spec) {
-        return new LocalProcess(spec.command(), spec.dir(), run);
+        return childProcess(spec);
     }
 
     @Override

@@ -4,6 +4,7 @@ package dev.dunlin.chaos.cluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// The temporary folder of one run, the list of what the run created outside it, and the watchdog
 /// that removes all of that: on [#close], when this JVM dies, or when its heartbeat stops.
 ///
-/// The file `resources` has one line per process, mount, network namespace or interface. All but
+/// The file `resources` has one line per process, Docker daemon, mount, network namespace or interface. All but
 /// processes are listed before they are created. The same script cleans up in every case, so every
 /// normal run also tests the clean-up after a crash. A run whose JVM is gone is removed by the next run.
 ///
@@ -113,6 +114,11 @@ public final class RunDirectory implements AutoCloseable {
     /// Notes a process that was just started.
     void addProcess(long pid) {
         ProcStat.of(pid).ifPresent(stat -> add("pid " + pid + " " + stat.startTicks()));
+    }
+
+    /// Notes a Docker daemon that is about to get containers and a network with the run's label.
+    void addDocker(URI host) {
+        add("docker " + host);
     }
 
     /// Notes a network namespace about to be created.

@@ -21,7 +21,7 @@ public final class Targets {
         return switch (name) {
             case "process" -> Optional.empty();
             case "netns" -> PacketFilters.obstacle();
-            case "docker" -> Optional.of("running nodes as containers is not built yet");
+            case "docker" -> DockerTarget.obstacle(DockerTarget.defaultImage());
             default -> Optional.of("unknown target '" + name + "', have " + NAMES);
         };
     }
@@ -44,6 +44,7 @@ public final class Targets {
         return switch (name) {
             case "process" -> new ProcessTarget();
             case "netns" -> new NetnsTarget();
+            case "docker" -> new DockerTarget(DockerTarget.defaultImage());
             default -> throw new IllegalArgumentException(obstacle(name).orElse(name));
         };
     }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Removes what one chaos run created: processes, mounts, network namespaces, interfaces, and the run's folder.
+# Removes what one chaos run created: processes, containers, mounts, network namespaces, interfaces, and the run's folder.
 #
 #   cleanup.sh watch DIR   waits until standard input ends or is silent for 20 s (the JVM died or hangs), then cleans up
 #   cleanup.sh now DIR     cleans up
@@ -42,6 +42,19 @@ unmount() {
     return 1
 }
 
+# A daemon that no longer answers was a temporary one, and has taken its containers with it.
+remove_containers() {
+    local label=label=dunlin.chaos.run=${dir##*-} containers networks
+    for _ in {1..20}; do
+        containers=$(docker -H "$1" ps -aq --filter "$label") || return 0
+        networks=$(docker -H "$1" network ls -q --filter "$label") || return 0
+        [[ -n $containers$networks ]] || return 0
+        xargs -r docker -H "$1" rm -fv <<<"$containers" && xargs -r docker -H "$1" network rm <<<"$networks" && continue
+        sleep 0.5
+    done
+    return 1
+}
+
 left=0
 if [[ -f $dir/resources ]]; then
     while read -r kind name start; do
@@ -60,12 +73,13 @@ if [[ -f $dir/resources ]]; then
             echo "process $name does not end" && left=1
         fi
         # libfaketime removes these only when its process ends normally.
-        [[ -d /proc/$name ]] && [[ $(cut -d')' -f2 "/proc/$name/stat") != " Z"* ]] ||
+        grep -qsv ") Z " "/proc/$name/stat" ||
             rm -f "/dev/shm/faketime_shm_$name" "/dev/shm/sem.faketime_sem_$name"
     done <"$dir/resources"
     # A namespace takes its own ends of the wires with it; only then can the host's ends be judged.
     while read -r kind name _; do
         case $kind in
+            docker) remove_containers "$name" || left=1 ;;
             mount) unmount "$name" || left=1 ;;
             netns) [[ ! -e /run/netns/$name ]] || ip netns del "$name" || left=1 ;;
             link) ip link show "$name" &>/dev/null && { ip link del "$name" || ! ip link show "$name" &>/dev/null || left=1; } ;;

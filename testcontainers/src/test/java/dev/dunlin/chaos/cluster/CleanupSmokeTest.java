@@ -62,28 +62,37 @@ class CleanupSmokeTest {
     }
 
     @Test
-    void givenAPartition_whenHealedTwice_thenTheWiresAreAsBefore() {
+    void givenOverlappingFilters_whenOneIsRemoved_thenTheOtherStaysAndEachCountsItsPackets() {
         assumePossible("netns");
-        var settings = new ClusterSettings(3, 1, 1000, Map.of());
-        try (var environment = new NetnsTarget()) {
-            ChaosNode node = environment.createNode("n1", ServerUnderTest.redis(), settings);
-            node.start();
-            environment.clientAddress("A");
-            try (var near = new NodeProbe(node, environment.clientAddress("A"), NodeProbe.TIMEOUT);
-                    var far =
-                            new NodeProbe(
-                                    node, environment.clientAddress("B"), NodeProbe.TIMEOUT)) {
-                assertThat(Cluster.await(LIMIT, () -> far.ask("PING").isPresent())).isTrue();
-
-                environment.cut(Set.of(new Link("B", "n1"), new Link("n1", "B")));
+        try (var target = new NetnsTarget()) {
+            ChaosNode node =
+                    Cluster.form(
+                                    target,
+                                    ServerUnderTest.redis(),
+                                    ClusterSettings.standalone(Map.of()))
+                            .node("n1");
+            try (var near = new NodeProbe(node, target.clientAddress("A"), LIMIT);
+                    var far = new NodeProbe(node, target.clientAddress("B"), LIMIT)) {
+                Network network = target.network();
+                Set<Link> links = Set.of(new Link("B", "n1"));
+                var bus = network.apply(links, Network.Channel.BUS, new Network.Action.Drop(1));
+                var reset = network.apply(links, Network.Channel.DATA, new Network.Action.Reset(1));
+                var delay =
+                        network.apply(
+                                links,
+                                Network.Channel.ALL,
+                                new Network.Action.Delay(Duration.ofMillis(50)));
 
                 assertThat(far.ask("PING")).isEmpty();
                 assertThat(near.ask("PING")).contains("PONG");
+                assertThat(reset.remove()).isPositive().isEqualTo(reset.remove());
 
-                environment.cut(Set.of());
-                environment.cut(Set.of());
-
+                long startNs = System.nanoTime();
                 assertThat(far.ask("PING")).contains("PONG");
+                assertThat(Duration.ofNanos(System.nanoTime() - startNs))
+                        .isGreaterThan(Duration.ofMillis(50));
+                assertThat(delay.remove()).isPositive();
+                assertThat(bus.remove()).isZero();
             }
         }
     }

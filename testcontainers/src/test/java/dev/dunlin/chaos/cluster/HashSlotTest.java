@@ -14,6 +14,7 @@ class HashSlotTest {
         assertThat(HashSlot.of("foo")).isEqualTo(12_182);
         assertThat(HashSlot.of("bar")).isEqualTo(5_061);
         assertThat(HashSlot.of("")).isZero();
+        assertThat(HashSlot.of("a{foo}{bar}")).isEqualTo(12_182);
     }
 
     @Test
