@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -65,15 +66,17 @@ public record ClusterView(
         return primary == null ? null : nodes.get(primary);
     }
 
-    /// {@return how many replicas of this node have not failed} Each of them may be elected in its place, so each must have the keys
-    /// of a slot before this node takes that slot from another shard.
-    public int electableReplicas() {
-        int count = 0;
-        for (NodeView node : nodes.values()) {
-            if (myself.equals(node.primary()) && !node.flags().isFailed()) {
-                count++;
-            }
-        }
-        return count;
+    /// {@return the replicas of this node} Each of them may be elected in its place, also one that has failed and returns. So each must
+    /// have the keys of a slot before this node takes that slot from another shard (ADR 35).
+    public List<NodeView> myReplicas() {
+        return nodes.values().stream().filter(node -> myself.equals(node.primary())).toList();
+    }
+
+    /// {@return a replica of this node that has failed, or null}
+    public @Nullable NodeView myFailedReplica() {
+        return myReplicas().stream()
+                .filter(node -> node.flags().isFailed())
+                .findFirst()
+                .orElse(null);
     }
 }

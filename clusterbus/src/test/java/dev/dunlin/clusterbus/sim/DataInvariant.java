@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// - No running process of the shard has the write any more, because all that had it have ended or left the shard.
 /// - A restarted primary has waited ten node timeouts for a copy that it could not hear.
 /// - With `cluster-replica-validity-factor 0`, a replica is elected with old data of its own shard.
-/// - A slot was migrated while a running replica of the target counted as failed.
+/// - A slot was migrated while the target did not list a running node of its shard as its replica.
 /// - The slot is disputed; see [ClusterInvariants#disputed].
 final class DataInvariant {
     private static final int SILENT_TIMEOUTS = 10;
@@ -112,9 +112,7 @@ final class DataInvariant {
         migratedTo.put(slot, shardOf(target));
         for (SimNode copy : copiesOf(shardOf(target))) {
             var seen = target.view().node(copy.id());
-            if (seen == null
-                    || seen.flags().isFailed()
-                    || (copy != target && !target.id().equals(seen.primary()))) {
+            if (seen == null || (copy != target && !target.id().equals(seen.primary()))) {
                 safe.computeIfPresent(
                         slot, (_, write) -> write.commonWith(copy.host.data.of(slot)));
             }

@@ -119,7 +119,8 @@ final class SlotMigration {
     static boolean isReplicated(SimCluster cluster, SimNode target, long offset) {
         List<SimNode> fed =
                 cluster.nodes().stream().filter(node -> node.host.isFedBy(target)).toList();
-        return fed.size() >= target.view().electableReplicas()
+        return target.view().myFailedReplica() == null
+                && fed.size() >= target.view().myReplicas().size()
                 && fed.stream().allMatch(node -> node.offset() >= offset);
     }
 

@@ -29,10 +29,18 @@ final class PlanCheck {
         this.plan = plan;
     }
 
-    /// Throws unless the replicas of all shards that get slots are in sync.
+    /// Throws unless the replicas of all shards that get slots are in sync. A failed one may return and be elected (ADR 35).
     void requireReplicasInSync() throws NodeException {
         for (NodeId id : targets()) {
             MigrationTarget target = target(id);
+            for (var replica : snapshot.topology().replicasOf(id)) {
+                if (!replica.isUsable()) {
+                    throw new NodeException(
+                            target.primary(),
+                            NodeException.Reason.REPLICA_NOT_IN_SYNC,
+                            "its replica " + replica.name() + " has failed");
+                }
+            }
             target.requireReplicasInSync(info(target.primary()));
         }
     }

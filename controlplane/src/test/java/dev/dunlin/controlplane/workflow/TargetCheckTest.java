@@ -185,14 +185,13 @@ class TargetCheckTest {
     }
 
     @Test
-    void givenAReplicaThatIsNotInSync_whenPlanned_thenItIsRefusedUnlessTheReplicaHasFailed()
-            throws Refused {
+    void givenAReplicaThatIsNotInSync_whenPlanned_thenItIsRefusedEvenIfTheReplicaHasFailed() {
         replica.linkUp = false;
 
         assertThatThrownBy(this::reshard)
                 .hasMessageContaining("replica 127.0.0.1:7005 is not in sync");
 
         replica.failed = true;
-        assertThat(reshard().slotsToMove()).isEqualTo(1);
+        assertThatThrownBy(this::reshard).hasMessageContaining("replica 127.0.0.1:7005 has failed");
     }
 }

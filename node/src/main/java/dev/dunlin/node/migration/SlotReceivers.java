@@ -5,6 +5,7 @@ import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandException;
@@ -122,6 +123,7 @@ final class SlotReceivers {
     }
 
     private SlotReceiver add(Client client, SlotMigrations.Offer offer) {
+        requireNoFailedReplica();
         SlotSet slots = SlotMigrations.slots(offer.ranges());
         endEarlier(offer.source(), slots);
         if (slots().intersects(slots)) {
@@ -143,6 +145,19 @@ final class SlotReceivers {
                         client, slots, record, new SlotImport(silenceMsMax, cluster.clockMs()));
         receivers.add(receiver);
         return receiver;
+    }
+
+    /// A failed replica may return and be elected without the migrated keys (ADR 35).
+    private void requireNoFailedReplica() {
+        NodeView failed = cluster.view().myFailedReplica();
+        if (failed != null) {
+            throw new CommandException(
+                    RespError.of(
+                            "ERR Replica "
+                                    + failed.id()
+                                    + " of the target node has failed, and could be elected without the migrated keys."
+                                    + " Start it, or remove it with clusterctl remove-node or CLUSTER FORGET"));
+        }
     }
 
     /// Ends moves of the same slots from the same node. It would not begin another one if they were not over there; only the end of
@@ -219,8 +234,9 @@ final class SlotReceivers {
     }
 
     /// Answers `client` once all replicas have what this node has now, or refuses when that takes too long. A replica whose link is down
-    /// counts too, unless it has failed.
+    /// counts too.
     private void whenReplicated(Client client, long msMax, Answer answer) {
+        requireNoFailedReplica();
         long offset = replication.log().offset();
         AckWaits.Goal goal =
                 acks -> {
@@ -228,7 +244,7 @@ final class SlotReceivers {
                             acks.replicas().stream()
                                     .filter(replica -> replica.state() == ReplicaState.ONLINE)
                                     .toList();
-                    return online.size() >= cluster.view().electableReplicas()
+                    return online.size() >= cluster.view().myReplicas().size()
                             && online.stream().allMatch(replica -> replica.ackOffset() >= offset);
                 };
         client.block(() -> {});

@@ -148,8 +148,9 @@ class NewestDataWinsTest {
     }
 
     @Test
-    void givenATargetWhoseReplicaIsDisconnected_whenSlotsAreMigratedToIt_thenTheSourceKeepsThem()
-            throws Exception {
+    void
+            givenATargetWhoseReplicaIsDisconnectedOrFailed_whenSlotsAreMigratedToIt_thenTheSourceKeepsThem()
+                    throws Exception {
         ServerProcess target = start(Kind.DUNLIN);
         ServerProcess replica = start(Kind.DUNLIN);
         ServerProcess source = start(Kind.DUNLIN);
@@ -162,39 +163,59 @@ class NewestDataWinsTest {
                 () ->
                         source.ask("CLUSTER", "NODES").contains("0-16383")
                                 && target.ask("CLUSTER", "NODES").contains(source.id()));
-        assertThat(
-                        target.ask(
-                                "CLUSTER",
-                                "MIGRATESLOTS",
-                                "SLOTSRANGE",
-                                "3300",
-                                "3300",
-                                "NODE",
-                                source.id()))
-                .isEqualTo("+OK");
+        migrate(target, source);
         TestNodes.await(
                 "the source has the slot", 60, () -> source.ask("SET", "b", "kept").equals("+OK"));
         replica.ask("CONFIG", "SET", "masteruser", "nobody", "masterauth", "wrong");
         replica.ask("CLIENT", "KILL", "TYPE", "master");
         TestNodes.await("the link is down", 60, () -> target.info("connected_slaves").equals("0"));
 
+        assertMigrationFails(source, target, "Replicas of the target node");
+
+        String replicaId = replica.id();
+        replica.kill();
+        setNodeTimeout(1000, source, target);
+        TestNodes.await(
+                "the replica has failed",
+                60,
+                () -> target.ask("CLUSTER", "NODES").contains("slave,fail "));
+        setNodeTimeout(15_000, source, target);
+        TestNodes.await(
+                "both serve", 60, () -> serves(target) && source.ask("GET", "b").equals("$kept"));
+
+        assertMigrationFails(source, target, replicaId + " of the target node has failed");
+
+        assertThat(source.ask("CLUSTER", "FORGET", replicaId)).isEqualTo("+OK");
+        target.ask("CLUSTER", "FORGET", replicaId);
+        migrate(source, target);
+        TestNodes.await("the target has the key", 60, () -> target.ask("GET", "b").equals("$kept"));
+    }
+
+    private static void setNodeTimeout(int ms, ServerProcess... nodes) {
+        for (ServerProcess node : nodes) {
+            node.ask("CONFIG", "SET", "cluster-node-timeout", Integer.toString(ms));
+        }
+    }
+
+    private static void migrate(ServerProcess from, ServerProcess to) {
         assertThat(
-                        source.ask(
+                        from.ask(
                                 "CLUSTER",
                                 "MIGRATESLOTS",
                                 "SLOTSRANGE",
                                 "3300",
                                 "3300",
                                 "NODE",
-                                target.id()))
+                                to.id()))
                 .isEqualTo("+OK");
+    }
 
+    private static void assertMigrationFails(ServerProcess from, ServerProcess to, String reason) {
+        migrate(from, to);
         TestNodes.await(
                 "the migration fails",
                 60,
-                () ->
-                        source.ask("CLUSTER", "GETSLOTMIGRATIONS")
-                                .contains("Replicas of the target node"));
-        assertThat(source.ask("GET", "b")).isEqualTo("$kept");
+                () -> from.ask("CLUSTER", "GETSLOTMIGRATIONS").contains(reason));
+        assertThat(from.ask("GET", "b")).isEqualTo("$kept");
     }
 }
