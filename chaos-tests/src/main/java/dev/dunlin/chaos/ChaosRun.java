@@ -4,29 +4,29 @@ package dev.dunlin.chaos;
 import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
-import dev.dunlin.chaos.cluster.Targets;
-import dev.dunlin.chaos.report.ConsoleReport;
-import dev.dunlin.chaos.report.HtmlReport;
-import dev.dunlin.chaos.report.SummaryJson;
+import dev.dunlin.chaos.report.Report;
+import dev.dunlin.chaos.run.AllTargets;
 import dev.dunlin.chaos.run.Clusters;
+import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.RunPlan;
-import dev.dunlin.chaos.run.RunResult;
+import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
 import dev.dunlin.chaos.scenario.Scenario;
-import dev.dunlin.chaos.scenario.ScenarioRunner;
+import dev.dunlin.chaos.scenario.ScenarioRun;
 import dev.dunlin.chaos.scenario.Scenarios;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -39,6 +39,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         version = "dunlin chaos",
         subcommands = {
+            CheckRun.class,
             CrashRun.class,
             DiskRun.class,
             CrowdRun.class,
@@ -49,8 +50,9 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         usageHelpAutoWidth = true,
         description = {
-            "Boots a real cluster, hurts it under judged traffic, heals it, and says from what clients saw whether a"
-                    + " promise was broken.",
+            "Starts a real cluster, injects faults while clients work, heals it, reads all data back, and checks what the clients saw.",
+            "",
+            "With --target, --workload, --minutes or --faults it mixes workloads with random, overlapping faults. Otherwise it runs scenarios, which time one fault each.",
             ""
         },
         exitCodeListHeading = "%nExit codes:%n",
@@ -63,99 +65,115 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  chaos --server redis                      the control group: must show what Redis is known to lose",
-            "  chaos --server dunlin --nemesis partition Dunlin under partitions",
-            "  chaos --side-by-side --scenario restart-old-primary --repeat 20 --runs-per-cluster 20 --node-timeout 2000",
-            "                                            how long a failover takes, beside redis",
-            "  chaos --side-by-side --nemesis pause --repeat 20 --runs-per-cluster 20",
-            "                                            frozen primaries: what they acknowledge when they wake up",
-            "  chaos crash --help                        one node that is killed again and again: what it keeps",
-            "  chaos disk --help                         one node with a bad disk: full, read-only, hanging",
-            "  chaos crowd --help                        one small node, and more clients than it can serve",
-            "  chaos moves --help                        how long slots take to move, beside other servers",
-            "  chaos move-faults --help                  moves of whole slots with a fault at each step",
-            "  chaos kubernetes --help                   the Helm chart on a real Kubernetes"
+            "  chaos --list",
+            "      workloads, faults, scenarios, and what this machine can run",
+            "  chaos --target docker --workload bank --nemesis partition,kill --minutes 2",
+            "      bank transfers in containers, under partitions and kills",
+            "  chaos --workload all --nemesis all --beside /path/to/valkey-server",
+            "      everything, and the same faults against Valkey",
+            "  chaos --side-by-side --scenario kill-primary --repeat 20",
+            "      how long a failover takes, beside redis-server"
         })
 public final class ChaosRun implements Callable<Integer> {
     private static final int REPEAT_MAX = 10_000;
 
-    @Mixin private final ServerOptions options = new ServerOptions();
+    private static final List<Measure> SCENARIO_COLUMNS =
+            List.of(
+                    Measure.FAILOVER_MS,
+                    Measure.ACK_WINDOW_MS,
+                    Measure.LOST_WRITES,
+                    Measure.ZOMBIE_ACKS,
+                    Measure.STALE_READS);
 
     @Option(
-            names = "--environment",
-            paramLabel = "process|netns|docker",
-            description =
-                    "Where nodes run. Default: netns, or process when this machine cannot; what then cannot run is named.")
-    private @Nullable String environment;
-
-    @Option(
-            names = "--scenario",
+            names = "--target",
             paramLabel = "NAME",
-            split = ",",
-            description = "Scenarios to run, see --list. Default: all.")
-    private List<String> scenarios = new ArrayList<>();
+            description =
+                    "Where nodes run: docker, netns, process or kubernetes. Default: netns, or process without root.")
+    private @Nullable String target;
 
     @Option(
             names = "--nemesis",
-            paramLabel = "ALIAS",
+            paramLabel = "NAME",
+            split = ",",
             description =
-                    "All scenarios of one kind of fault: kill, pause, partition, restart, all.")
-    private @Nullable String nemesis;
+                    "Faults or groups of faults; see --list. Default: all that the target supports. For scenarios: kill, pause, partition, restart or all.")
+    private List<String> nemeses = new ArrayList<>();
+
+    @Mixin private final MixOptions mix = new MixOptions();
 
     @Option(
-            names = "--repeat",
+            names = "--seed",
             paramLabel = "N",
-            defaultValue = "1",
-            description = "Runs of each scenario. Default: 1.")
-    private int repeat = 1;
+            description = "Seed of faults and workloads. Default: a new one, which is printed.")
+    private long seed = new SplittableRandom().nextLong() >>> 16;
+
+    @Mixin private final ServerOptions options = new ServerOptions();
 
     @Option(
-            names = "--runs-per-cluster",
-            paramLabel = "N",
-            defaultValue = "1",
+            names = "--beside",
+            paramLabel = "PATH",
+            split = ",",
             description =
-                    "Runs that one cluster serves before a new one is formed; it is healed and emptied between them. Default: 1.")
-    private int runsPerCluster = 1;
+                    "Further servers that get the same experiments. What they lose is reported, and does not change the exit code.")
+    private List<Path> beside = new ArrayList<>();
 
     @Option(
             names = "--node-timeout",
             paramLabel = "MS",
-            defaultValue = "1000",
             description =
-                    "cluster-node-timeout in milliseconds; below 1000 small machines fail over by themselves. Default: 1000.")
+                    "cluster-node-timeout; below 1000 small machines fail over by themselves. Default: 1000.")
     private long nodeTimeoutMs = 1000;
 
     @Option(
             names = "--replicas",
             paramLabel = "N",
-            defaultValue = "1",
             description = "Replicas of each of the three primaries. Default: 1.")
     private int replicas = 1;
 
     @Option(
             names = "--directive",
             paramLabel = "NAME=VALUE",
-            description = "A further redis.conf directive for every node.")
+            description =
+                    "A redis.conf directive for every node. A mix defaults to appendonly=yes and appendfsync=always; scenarios save nothing.")
     private Map<String, String> directives = new LinkedHashMap<>();
 
     @Option(
-            names = "--seed",
+            names = "--scenario",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Scenarios to run; see --list. Default: all.")
+    private List<String> scenarios = new ArrayList<>();
+
+    @Option(
+            names = "--repeat",
+            paramLabel = "N",
+            description = "Runs of each scenario, or how often a mix is repeated. Default: 1.")
+    private int repeat = 1;
+
+    @Option(
+            names = "--runs-per-cluster",
             paramLabel = "N",
             description =
-                    "Seed of everything random in the harness. Default: a new one, which is printed.")
-    private @Nullable Long seed;
+                    "Runs or rounds that one cluster serves; it is healed and emptied between them. Default: 1 for scenarios, all for a mix.")
+    private @Nullable Integer runsPerCluster;
+
+    @Option(
+            names = "--environment",
+            paramLabel = "NAME",
+            description = "As --target, but it does not select a mix.")
+    private @Nullable String environment;
 
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            defaultValue = "target/chaos",
             description =
-                    "Folder for index.html, summary.json, histories and logs. Default: target/chaos.")
+                    "Directory for index.html, summary.json, junit.xml, histories and logs. Default: target/chaos.")
     private Path out = Path.of("target/chaos");
 
     @Option(
             names = "--list",
-            description = "List scenarios and what this machine can run, then exit.")
+            description = "List workloads, faults, scenarios and targets, then exit.")
     private boolean list;
 
     /// Runs the suite and exits with its code.
@@ -167,8 +185,21 @@ public final class ChaosRun implements Callable<Integer> {
     public static int execute(String... args) {
         return new CommandLine(new ChaosRun())
                 .setCaseInsensitiveEnumValuesAllowed(true)
+                .setParameterExceptionHandler((failure, _) -> {
+                    CommandLine command = failure.getCommandLine();
+                    command.getErr().println(failure.getMessage());
+                    command.getErr()
+                            .println(
+                                    "See bin/dev "
+                                            + command.getCommandSpec().qualifiedName()
+                                            + " --help");
+                    return ExitCode.USAGE;
+                })
                 .setExecutionExceptionHandler((failure, commandLine, _) -> {
                     commandLine.getErr().println("HARNESS: " + failure.getMessage());
+                    if (!(failure instanceof HarnessException || failure instanceof IOException)) {
+                        failure.printStackTrace(commandLine.getErr());
+                    }
                     return ExitCode.HARNESS;
                 })
                 .execute(args);
@@ -176,128 +207,153 @@ public final class ChaosRun implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        var console = new ConsoleReport(options.out());
         if (list) {
-            console.list(Scenarios.ALL, Targets.NAMES);
+            Catalogue.print(options.out());
             return ExitCode.OK;
         }
-        checkBounds();
-        List<Scenario> wanted = wantedScenarios();
-        List<ServerUnderTest> servers = options.servers();
-        String where = environmentName(console);
-        long firstSeed = seed == null ? new SplittableRandom().nextLong() >>> 16 : seed;
-        var settings = new ClusterSettings(3, replicas, nodeTimeoutMs, directives);
-        List<Scenario> possible = new ArrayList<>();
-        List<String> notRun = new ArrayList<>();
-        for (Scenario scenario : wanted) {
-            if (Targets.capabilities(where).containsAll(scenario.requires())) {
-                possible.add(scenario);
-            } else {
-                notRun.add(
-                        scenario.name()
-                                + " needs "
-                                + scenario.requires()
-                                + ", which "
-                                + where
-                                + " cannot do");
-            }
+        options.requireBetween("--repeat", repeat, 1, REPEAT_MAX);
+        options.requireBetween(
+                "--runs-per-cluster", Objects.requireNonNullElse(runsPerCluster, 1), 1, REPEAT_MAX);
+        options.requireBetween("--node-timeout", nodeTimeoutMs, 200, 60_000);
+        options.requireBetween("--replicas", replicas, 1, 5);
+        if (!scenarios.isEmpty() && mix.isGiven()) {
+            throw options.usage(
+                    "a scenario has its own traffic and fault; leave out --scenario, or --workload, --minutes and --faults");
         }
-        console.start(servers, where, settings, firstSeed, out);
-        notRun.forEach(console::notRun);
-        List<RunResult> results =
-                new ArrayList<>(
-                        plansAndRuns(console, possible, servers, where, settings, firstSeed));
-        Files.createDirectories(out);
-        SummaryJson.write(out.resolve("summary.json"), results, notRun, firstSeed);
-        HtmlReport.write(out.resolve("index.html"), results, notRun, firstSeed);
-        Verdict verdict =
-                results.stream().map(RunResult::verdict).reduce(Verdict.PASS, Verdict::worse);
-        boolean nothingDone = results.isEmpty() || (!scenarios.isEmpty() && !notRun.isEmpty());
-        Verdict overall = nothingDone ? verdict.worse(Verdict.HARNESS) : verdict;
-        console.end(results, overall, out.resolve("index.html"));
-        return ExitCode.of(overall);
+        boolean onlyScenarioFaults =
+                nemeses.stream().noneMatch(name -> Scenarios.ofNemesis(name).isEmpty());
+        boolean mixed =
+                scenarios.isEmpty() && (mix.isGiven() || target != null || !onlyScenarioFaults);
+        return ExitCode.of(mixed ? runMix() : runScenarios());
     }
 
-    private List<RunResult> plansAndRuns(
-            ConsoleReport console,
-            List<Scenario> possible,
-            List<ServerUnderTest> servers,
-            String where,
-            ClusterSettings settings,
-            long firstSeed) {
-        List<RunResult> results = new ArrayList<>();
-        try (var clusters = new Clusters(runsPerCluster)) {
-            for (Scenario scenario : possible) {
-                for (int round = 0; round < repeat; round++) {
-                    for (ServerUnderTest target : servers) {
-                        String folder =
-                                "%03d-%s-%s"
-                                        .formatted(
-                                                results.size() + 1,
-                                                target.label(),
-                                                scenario.name());
-                        var plan =
-                                new RunPlan(
-                                        scenario,
-                                        target,
-                                        where,
-                                        settings,
-                                        firstSeed + round,
-                                        out.resolve(folder));
-                        RunResult result = ScenarioRunner.run(plan, clusters);
-                        console.run(result);
-                        results.add(result);
+    private Verdict runMix() throws IOException {
+        Map<String, String> all = new LinkedHashMap<>();
+        all.put("appendonly", "yes");
+        all.put("appendfsync", "always");
+        all.putAll(directives);
+        Mix wanted = mix.toMix(options, nemeses);
+        List<ServerUnderTest> servers = withControls(options.servers("dunlin"));
+        String where = targetName();
+        var report = new Report(options.out(), out, seed, MixRounds.COLUMNS);
+        var rounds =
+                new MixRounds(
+                        wanted,
+                        where,
+                        new ClusterSettings(3, replicas, nodeTimeoutMs, all),
+                        report,
+                        server -> replay(server, where));
+        try (var clusters =
+                new Clusters(Objects.requireNonNullElse(runsPerCluster, Integer.MAX_VALUE))) {
+            return rounds.run(servers, seed, repeat, clusters);
+        }
+    }
+
+    private Verdict runScenarios() throws IOException {
+        List<Scenario> wanted = wantedScenarios();
+        List<ServerUnderTest> servers =
+                withControls(options.servers(target == null ? "redis" : "dunlin"));
+        String where = targetName();
+        var settings = new ClusterSettings(3, replicas, nodeTimeoutMs, directives);
+        var report = new Report(options.out(), out, seed, SCENARIO_COLUMNS);
+        report.start(servers, where, settings);
+        boolean complete = true;
+        try (var clusters = new Clusters(Objects.requireNonNullElse(runsPerCluster, 1))) {
+            for (Scenario scenario : wanted) {
+                if (!AllTargets.capabilities(where).containsAll(scenario.requires())) {
+                    report.notRun(
+                            scenario.name()
+                                    + " needs "
+                                    + scenario.requires()
+                                    + ", which "
+                                    + where
+                                    + " cannot do here");
+                    complete = false;
+                    continue;
+                }
+                for (long runSeed = seed; runSeed < seed + repeat; runSeed++) {
+                    for (ServerUnderTest server : servers) {
+                        String replay =
+                                replay(server, where)
+                                        + " --scenario "
+                                        + scenario.name()
+                                        + " --seed "
+                                        + runSeed;
+                        report.add(
+                                Runner.run(
+                                        new RunPlan(
+                                                ScenarioRun.of(scenario),
+                                                server,
+                                                where,
+                                                settings,
+                                                runSeed,
+                                                report.nextDir(server, scenario.name()),
+                                                replay),
+                                        clusters));
                     }
                 }
             }
         }
-        return results;
+        return report.end(complete || scenarios.isEmpty() ? Verdict.PASS : Verdict.HARNESS);
     }
 
-    private void checkBounds() {
-        if (repeat < 1 || repeat > REPEAT_MAX) {
-            throw options.usage("--repeat must be between 1 and " + REPEAT_MAX);
-        }
-        if (runsPerCluster < 1 || runsPerCluster > REPEAT_MAX) {
-            throw options.usage("--runs-per-cluster must be between 1 and " + REPEAT_MAX);
-        }
-        if (nodeTimeoutMs < 200 || nodeTimeoutMs > 60_000) {
-            throw options.usage("--node-timeout must be between 200 and 60000 ms");
-        }
-        if (replicas < 1 || replicas > 5) {
-            throw options.usage("--replicas must be between 1 and 5");
-        }
+    /// {@return the part of a replay command that does not depend on the experiment}
+    private String replay(ServerUnderTest server, String where) {
+        var command =
+                new StringBuilder(
+                        "bin/dev chaos --target " + where + ServerOptions.optionFor(server));
+        command.append(nodeTimeoutMs == 1000 ? "" : " --node-timeout " + nodeTimeoutMs);
+        command.append(replicas == 1 ? "" : " --replicas " + replicas);
+        directives.forEach((name, value) ->
+                command.append(" --directive ").append(ServerOptions.quoted(name + "=" + value)));
+        return command.toString();
+    }
+
+    private List<ServerUnderTest> withControls(List<ServerUnderTest> servers) {
+        return Stream.concat(
+                        servers.stream(),
+                        beside.stream()
+                                .map(path ->
+                                        ServerUnderTest.control(
+                                                options.server(path.toString()).executable())))
+                .toList();
     }
 
     private List<Scenario> wantedScenarios() {
         Set<Scenario> wanted = new LinkedHashSet<>();
-        for (String name : scenarios) {
-            Optional<Scenario> scenario = Scenarios.named(name);
-            wanted.add(
-                    scenario.orElseThrow(
-                            () -> options.usage("no scenario '" + name + "', see --list")));
-        }
-        if (nemesis != null) {
-            List<Scenario> ofNemesis = Scenarios.ofNemesis(nemesis);
-            if (ofNemesis.isEmpty()) {
-                throw options.usage(
-                        "no nemesis '" + nemesis + "': kill, pause, partition, restart, all");
-            }
-            wanted.addAll(ofNemesis);
-        }
+        wanted.addAll(
+                options.named(
+                        "scenario",
+                        scenarios,
+                        name -> Scenarios.named(name).stream().toList(),
+                        Scenarios.ALL.stream().map(Scenario::name)));
+        wanted.addAll(
+                options.named(
+                        "nemesis for scenarios",
+                        nemeses,
+                        Scenarios::ofNemesis,
+                        Stream.of("kill", "pause", "partition", "restart", "all")));
         return wanted.isEmpty() ? Scenarios.ALL : List.copyOf(wanted);
     }
 
-    private String environmentName(ConsoleReport console) {
-        if (environment != null) {
-            Optional<String> obstacle = Targets.obstacle(environment);
-            if (obstacle.isPresent()) {
-                throw new HarnessException(environment + ": " + obstacle.get());
-            }
-            return environment;
+    private String targetName() {
+        if (target != null && !AllTargets.NAMES.contains(target)) {
+            throw options.usage(
+                    "unknown target '"
+                            + target
+                            + "'; known: "
+                            + String.join(", ", AllTargets.NAMES));
         }
-        Optional<String> obstacle = Targets.obstacle("netns");
-        obstacle.ifPresent(reason -> console.notRun("environment netns: " + reason));
-        return obstacle.isPresent() ? "process" : "netns";
+        String name = target != null ? target : environment;
+        if (name == null) {
+            Optional<String> obstacle = AllTargets.obstacle("netns");
+            obstacle.ifPresent(reason -> options.out().println("NOT RUN  target netns: " + reason));
+            return obstacle.isPresent() ? "process" : "netns";
+        }
+        AllTargets.obstacle(name)
+                .ifPresent(reason -> {
+                    throw new HarnessException(name + ": " + reason);
+                });
+        return name;
     }
 }

@@ -4,6 +4,10 @@ package dev.dunlin.chaos;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -19,12 +23,11 @@ final class ServerOptions {
     @Option(
             names = "--server",
             paramLabel = "redis|dunlin|PATH",
-            defaultValue = "redis",
             description =
                     "Server under test: 'redis' is the control group, 'dunlin' the launcher of this build (-D"
                             + ServerUnderTest.DUNLIN_PROPERTY
-                            + " or ./dunlin-node), or any executable with redis-server's command line. Default: redis.")
-    private String server = "redis";
+                            + " or ./dunlin-node), or any executable with redis-server's command line. Default: dunlin with --target or for a mix, else redis.")
+    private @Nullable String server;
 
     @Option(
             names = "--side-by-side",
@@ -34,10 +37,52 @@ final class ServerOptions {
 
     /// {@return the servers, in the order in which they take their turns}
     List<ServerUnderTest> servers() {
+        return servers("redis");
+    }
+
+    /// @param fallback the server if `--server` is not given
+    List<ServerUnderTest> servers(String fallback) {
+        String name = Objects.requireNonNullElse(server, fallback);
         if (!sideBySide) {
-            return List.of(server(server));
+            return List.of(server(name));
         }
-        return List.of(server("redis"), server(server.equals("redis") ? "dunlin" : server));
+        return List.of(server("redis"), server(name.equals("redis") ? "dunlin" : name));
+    }
+
+    /// {@return the option that selects a server in a command with `--target`}
+    static String optionFor(ServerUnderTest server) {
+        return switch (server.kind()) {
+            case DUNLIN -> "";
+            case REDIS -> " --server redis";
+            case OTHER, CONTROL -> " --server " + quoted(server.executable().toString());
+        };
+    }
+
+    /// {@return the text as one word of a shell command}
+    static String quoted(String text) {
+        return text.matches("[\\w./=:,+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
+    /// {@return what the names stand for, each once; a name that stands for nothing is a usage error that lists the known ones}
+    <T> List<T> named(
+            String what, List<String> names, Function<String, List<T>> find, Stream<String> known) {
+        for (String name : names) {
+            if (find.apply(name).isEmpty()) {
+                throw usage(
+                        "unknown %s '%s'; known: %s"
+                                .formatted(
+                                        what,
+                                        name,
+                                        known.distinct().collect(Collectors.joining(", "))));
+            }
+        }
+        return names.stream().map(find).flatMap(List::stream).distinct().toList();
+    }
+
+    void requireBetween(String option, long value, long min, long max) {
+        if (value < min || value > max) {
+            throw usage(option + " must be between " + min + " and " + max);
+        }
     }
 
     ServerUnderTest server(String text) {

@@ -22,6 +22,8 @@ class ArchitectureTest {
                             "..chaos.client..",
                             "..chaos.cluster..",
                             "..chaos.workload..",
+                            "..chaos.traffic..",
+                            "..chaos.run..",
                             "..chaos.nemesis..",
                             "..chaos.scenario..",
                             "..chaos.report..",

@@ -21,6 +21,11 @@ class ChaosRunTest {
                 "--nemesis=no-such-nemesis",
                 "--server=/does/not/exist",
                 "--repeat=0",
+                "--workload=no-such-workload",
+                "--target=no-such-target",
+                "--minutes=0",
+                "--minutes=NaN",
+                "--faults=kill",
                 "--runs-per-cluster=0",
                 "--node-timeout=1",
                 "--replicas=9"

@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.chaos.cluster.Targets;
-import dev.dunlin.chaos.report.ConsoleReport;
-import dev.dunlin.chaos.report.HtmlReport;
-import dev.dunlin.chaos.report.SummaryJson;
+import dev.dunlin.chaos.report.Report;
 import dev.dunlin.chaos.run.Clusters;
+import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.RunPlan;
 import dev.dunlin.chaos.run.RunResult;
+import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
-import dev.dunlin.chaos.scenario.ScenarioRunner;
+import dev.dunlin.chaos.scenario.ScenarioRun;
 import dev.dunlin.chaos.scenario.Scenarios;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -87,17 +87,23 @@ public final class Smoke {
         Path folder = Path.of("target", "chaos-smoke", server.label() + "-" + scenario);
         var plan =
                 new RunPlan(
-                        Scenarios.named(scenario).orElseThrow(),
+                        ScenarioRun.of(Scenarios.named(scenario).orElseThrow()),
                         server,
                         environment,
                         new ClusterSettings(3, 1, NODE_TIMEOUT_MS, Map.of()),
                         SEED,
-                        folder.resolve("run"));
-        RunResult result = ScenarioRunner.run(plan, clusters);
-        new ConsoleReport(new PrintWriter(System.out, true, StandardCharsets.UTF_8)).run(result);
+                        folder.resolve("run"),
+                        "");
+        RunResult result = Runner.run(plan, clusters);
+        var report =
+                new Report(
+                        new PrintWriter(System.out, true, StandardCharsets.UTF_8),
+                        folder,
+                        SEED,
+                        List.of(Measure.FAILOVER_MS, Measure.LOST_WRITES));
+        report.add(result);
         try {
-            HtmlReport.write(folder.resolve("index.html"), List.of(result), List.of(), SEED);
-            SummaryJson.write(folder.resolve("summary.json"), List.of(result), List.of(), SEED);
+            report.end(Verdict.PASS);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

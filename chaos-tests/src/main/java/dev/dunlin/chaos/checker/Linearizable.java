@@ -7,50 +7,38 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether one register's history could have happened one operation at a time, each at some moment between its
+/// Decides whether the operations of one key could have happened one at a time in a [Model], each at some moment between its
 /// invocation and its completion (Wing and Gong's search with Lowe's memory of visited configurations).
 ///
-/// A configuration consists of the first operation that is not placed yet, the operations after it that
-/// are already placed, the unknown writes that are already placed, and the register's value. Two rules
-/// keep the search small: a read that is legal now is placed at once without branching, since it changes
-/// nothing; and an unknown write whose value nobody read is dropped, since placing it can never help.
-///
-/// An unknown write may be placed at any later time or never; a failed one must never
-/// be seen. When the search exceeds its limit of configurations, the result is unknown.
-public final class Linearizable {
-    /// Default limit on the configurations that a search visits before it gives up; they take about 64 MB.
-    public static final int CONFIGURATIONS_MAX = 1_000_000;
+/// A configuration consists of the first operation that is not placed yet, the operations after it that are already placed, the unknown
+/// writes that are already placed, and the model's state. A read that is legal now and changes nothing is placed at once, without branching.
+/// An unknown write may be placed at any later time or never.
+public final class Linearizable<S> {
+    /// The search gives up after this many configurations; they take about 64 MB.
+    static final int CONFIGURATIONS_MAX = 1_000_000;
 
-    /// Limit on the unknown writes of one key whose values were read; with more, the result is unknown.
-    public static final int UNKNOWN_WRITES_MAX = 64;
+    /// With more unknown writes on one key, the result is unknown.
+    static final int UNKNOWN_WRITES_MAX = 64;
 
-    private static final int NIL = 0;
-    private static final int ANY = -1;
+    private static final int ILLEGAL = -1;
 
+    private final Model<S> model;
     private final List<Operation> required;
     private final List<Operation> unknown;
-    private final int[] values;
-    private final int[] unknownValues;
-    private final int configurationsMax;
+    private final List<S> states = new ArrayList<>();
+    private final Map<S, Integer> stateIds = new HashMap<>();
+
     private int deepest = -1;
     private List<Operation> stuckAt = List.of();
-    private String stuckValue = "";
-    private final Map<Integer, String> names = new HashMap<>();
+    private int stuckState;
 
-    private Linearizable(List<Operation> operations, int configurationsMax) {
-        this.configurationsMax = configurationsMax;
-        Set<String> observed = new HashSet<>();
-        for (Operation operation : operations) {
-            if (!operation.write() && operation.ok() && operation.value() != null) {
-                observed.add(operation.value());
-            }
-        }
+    private Linearizable(Model<S> model, List<Operation> operations) {
+        this.model = model;
         required =
                 operations.stream()
                         .filter(Operation::ok)
@@ -58,52 +46,41 @@ public final class Linearizable {
                         .toList();
         unknown =
                 operations.stream()
-                        .filter(operation -> operation.write())
-                        .filter(operation -> operation.kind() == Event.Kind.INFO)
-                        .filter(operation -> observed.contains(String.valueOf(operation.value())))
-                        .sorted(Comparator.comparingLong(Operation::invokeNs))
+                        .filter(each -> each.write() && each.kind() == Event.Kind.INFO)
                         .toList();
-        Map<String, Integer> ids = new HashMap<>();
-        names.put(NIL, "nil");
-        names.put(ANY, "any");
-        values = required.stream().mapToInt(operation -> id(ids, operation.value())).toArray();
-        unknownValues =
-                unknown.stream().mapToInt(operation -> id(ids, operation.value())).toArray();
-    }
-
-    /// Judges the operations of one key that starts without a value.
-    public static CheckResult check(List<Operation> operations) {
-        return check(operations, false, CONFIGURATIONS_MAX);
     }
 
     /// Judges the operations of one key.
-    ///
-    /// @param anyStart true if the key may already have any value at the start, false if it does not exist yet
-    /// @param configurationsMax limit on the configurations to visit
-    public static CheckResult check(
-            List<Operation> operations, boolean anyStart, int configurationsMax) {
-        var search = new Linearizable(operations, configurationsMax);
+    public static <S> CheckResult check(Model<S> model, List<Operation> operations) {
+        var search = new Linearizable<>(model, operations);
         if (search.unknown.size() > UNKNOWN_WRITES_MAX) {
-            return new CheckResult.Unknown(
-                    search.unknown.size() + " unknown writes on one key were read");
+            return new CheckResult.Unknown(search.unknown.size() + " unknown writes on one key");
         }
         // A window of 64 operations is nearly always enough,
         // but one operation that takes very long may need a larger one.
         for (int windowWords = 1; ; windowWords *= 2) {
-            CheckResult result = search.run(anyStart ? ANY : NIL, windowWords);
+            CheckResult result = search.run(search.id(model.initial()), windowWords);
             if (result != null) {
                 return result;
             }
         }
     }
 
-    private int id(Map<String, Integer> ids, @Nullable String value) {
-        if (value == null) {
-            return NIL;
-        }
-        int id = ids.computeIfAbsent(value, _ -> ids.size() + 1);
-        names.put(id, value);
-        return id;
+    /// {@return the state after the operation, or [#ILLEGAL] if its result does not fit}
+    private int step(int state, Operation operation) {
+        Model.Step<S> step = model.apply().apply(states.get(state), operation);
+        return operation.ok() && !Objects.equals(step.result(), operation.result())
+                ? ILLEGAL
+                : id(step.state());
+    }
+
+    private int id(S state) {
+        return stateIds.computeIfAbsent(
+                state,
+                _ -> {
+                    states.add(state);
+                    return states.size() - 1;
+                });
     }
 
     // A configuration as words: first (base + 1) << 32 | state, then the mask of unknown writes,
@@ -111,7 +88,7 @@ public final class Linearizable {
     private @Nullable CheckResult run(int start, int windowWords) {
         int words = 2 + windowWords;
         var visited = new ConfigurationSet(words);
-        long[] stack = new long[words * 1024];
+        long[] stack = new long[words * 16];
         stack[0] = pack(0, start);
         int depth = 1;
         long[] current = new long[words];
@@ -128,12 +105,12 @@ public final class Linearizable {
             if (!visited.add(current, 0)) {
                 continue;
             }
-            if (visited.size() > configurationsMax) {
+            if (visited.size() > CONFIGURATIONS_MAX) {
                 return new CheckResult.Unknown(
-                        "more than " + configurationsMax + " configurations on one key");
+                        "more than " + CONFIGURATIONS_MAX + " configurations on one key");
             }
             noteDepth(current, minReturnNs);
-            int room = required.size() - base(current) + unknown.size();
+            int room = windowWords * 64 + unknown.size();
             if ((depth + room + 1) * words > stack.length) {
                 stack =
                         Arrays.copyOf(
@@ -172,7 +149,7 @@ public final class Linearizable {
                 if (!operation.write()
                         && !placed(current, candidate - base)
                         && operation.invokeNs() <= minReturnNs
-                        && values[candidate] == state(current)) {
+                        && step(state(current), operation) == state(current)) {
                     place(current, candidate - base);
                     changed = true;
                 }
@@ -192,7 +169,7 @@ public final class Linearizable {
             if (unused && unknown.get(index).invokeNs() <= minReturnNs) {
                 int target = (depth + pushed) * words;
                 System.arraycopy(current, 0, stack, target, words);
-                stack[target] = pack(base, unknownValues[index]);
+                stack[target] = pack(base, step(state(current), unknown.get(index)));
                 stack[target + 1] |= 1L << index;
                 pushed++;
             }
@@ -203,11 +180,14 @@ public final class Linearizable {
             if (index - base >= windowWords * 64) {
                 return -1;
             }
-            boolean legal = required.get(index).write() || state(current) == ANY;
-            if (!placed(current, index - base) && legal) {
+            int next =
+                    placed(current, index - base)
+                            ? ILLEGAL
+                            : step(state(current), required.get(index));
+            if (next != ILLEGAL) {
                 int target = (depth + pushed) * words;
                 System.arraycopy(current, 0, stack, target, words);
-                stack[target] = pack(base, values[index]);
+                stack[target] = pack(base, next);
                 stack[target + 2 + (index - base) / 64] |= 1L << (index - base);
                 pushed++;
             }
@@ -224,7 +204,7 @@ public final class Linearizable {
             return;
         }
         deepest = placed;
-        stuckValue = String.valueOf(names.get(state(current)));
+        stuckState = state(current);
         List<Operation> blocked = new ArrayList<>();
         int base = base(current);
         for (int index = base;
@@ -237,24 +217,16 @@ public final class Linearizable {
         stuckAt = blocked;
     }
 
-    private List<String> witness() {
-        List<String> lines = new ArrayList<>();
-        lines.add(
-                "%d of %d operations can be ordered, the value is then %s; none of these can be next:"
-                        .formatted(deepest, required.size(), stuckValue));
-        for (Operation operation : stuckAt) {
-            lines.add(
-                    "%s %s = %s on %s by process %d, %.3f to %.3f ms"
-                            .formatted(
-                                    operation.write() ? "write" : "read",
-                                    operation.key(),
-                                    operation.value() == null ? "nil" : operation.value(),
-                                    operation.node(),
-                                    operation.process(),
-                                    operation.invokeNs() / 1e6,
-                                    operation.completeNs() / 1e6));
-        }
-        return lines;
+    /// {@return the operations of which none can be next in the longest order that was found}
+    private List<Violation> witness() {
+        return stuckAt.stream()
+                .map(operation -> {
+                    String expected =
+                            model.apply().apply(states.get(stuckState), operation).result();
+                    return Violation.of(
+                            operation, "expected " + Objects.requireNonNullElse(expected, "nil"));
+                })
+                .toList();
     }
 
     private static void advance(long[] current, int windowWords) {

@@ -3,47 +3,77 @@ package dev.dunlin.chaos.checker;
 
 import dev.dunlin.chaos.history.Event;
 import dev.dunlin.chaos.history.History;
+import dev.dunlin.chaos.history.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /// Checks that the config epoch a node reports never goes back, not even over a
 /// restart, and that no two primaries end up with the same one.
 ///
-/// Only what the observer recorded is judged: an epoch that a node had for less than the observer's interval may be missed.
+/// Only what the observer recorded is judged. A node whose nodes.conf was replaced by a fault starts a new count.
 public final class MonotonicEpoch {
+    private static final Set<String> REPLACE_CONFIGURATION =
+            Set.of("restart-old-dir", "restart-empty-dir", "remove-node");
+
     private MonotonicEpoch() {}
 
-    /// Judges the observed roles of a history.
-    public static CheckResult check(History history) {
-        Map<String, Long> epochs = new HashMap<>();
-        Map<String, String> roles = new HashMap<>();
-        List<String> witness = new ArrayList<>();
-        for (Event event : history.ofProcess(Event.OBSERVER)) {
-            String value = String.valueOf(event.value());
-            int colon = value.indexOf(':');
-            if (!event.function().equals(Event.ROLE) || colon < 0) {
+    public static List<Violation> check(History history) {
+        Map<String, Event> latest = new TreeMap<>();
+        Set<String> silent = new HashSet<>();
+        List<Violation> violations = new ArrayList<>();
+        for (Event event : history.observed(Event.ROLE)) {
+            if (Event.SILENT.equals(event.value())) {
+                silent.add(event.key());
                 continue;
             }
-            long epoch = Long.parseLong(value.substring(colon + 1));
-            Long before = epochs.put(event.key(), epoch);
-            roles.put(event.key(), value.substring(0, colon));
-            if (before != null && epoch < before) {
-                witness.add(
-                        "%s goes from epoch %d back to %d at %.1f ms"
-                                .formatted(event.key(), before, epoch, event.timeNs() / 1e6));
+            silent.remove(event.key());
+            Event before = latest.put(event.key(), event);
+            if (before != null
+                    && epoch(event) < epoch(before)
+                    && !wasReplaced(history, before, event)) {
+                violations.add(
+                        new Violation(
+                                event.timeNs(),
+                                String.format(
+                                        Locale.ROOT,
+                                        "%.3f s %s goes from %s back to %s",
+                                        event.timeNs() / 1e9,
+                                        event.key(),
+                                        before.value(),
+                                        event.value())));
             }
         }
         Map<Long, String> owners = new HashMap<>();
-        epochs.forEach((node, epoch) -> {
-            if ("primary".equals(roles.get(node))) {
-                String other = owners.put(epoch, node);
-                if (other != null) {
-                    witness.add(other + " and " + node + " end in epoch " + epoch);
-                }
+        latest.forEach((node, event) -> {
+            boolean leads =
+                    !silent.contains(node) && String.valueOf(event.value()).startsWith("primary");
+            String other = leads ? owners.put(epoch(event), node) : null;
+            if (other != null) {
+                violations.add(
+                        new Violation(
+                                Operation.OPEN,
+                                other + " and " + node + " end in epoch " + epoch(event)));
             }
         });
-        return CheckResult.of(witness);
+        return violations;
+    }
+
+    private static boolean wasReplaced(History history, Event before, Event after) {
+        return history.faults().stream()
+                .anyMatch(fault ->
+                        REPLACE_CONFIGURATION.contains(fault.name())
+                                && fault.nodes().contains(after.key())
+                                && fault.overlaps(before.timeNs(), after.timeNs()));
+    }
+
+    private static long epoch(Event role) {
+        String value = String.valueOf(role.value());
+        return Long.parseLong(value.substring(value.indexOf(':') + 1));
     }
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Decides from a history alone whether a promise was kept.
 ///
-/// Read [LostWrites] first, which finds acknowledged writes that are gone, then [RegisterCheck]
-/// for reads and writes that must fit together, and [Linearizable] for the search behind it.
+/// [Journals] finds the operations that were lost, and [LossRules] says whether that was allowed.
+/// [Linearizable] checks the operations that remain against the workload's [Model].
 @NullMarked
 package dev.dunlin.chaos.checker;
 

@@ -5,7 +5,7 @@ import dev.dunlin.chaos.client.PipelineClient;
 import dev.dunlin.chaos.client.Reply;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.run.Verdict;
-import dev.dunlin.chaos.workload.Workers;
+import dev.dunlin.chaos.traffic.Workers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

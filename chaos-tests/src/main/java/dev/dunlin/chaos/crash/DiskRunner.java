@@ -6,7 +6,7 @@ import dev.dunlin.chaos.client.Reply;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.chaos.cluster.Standalone;
-import dev.dunlin.chaos.workload.Workers;
+import dev.dunlin.chaos.traffic.Workers;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

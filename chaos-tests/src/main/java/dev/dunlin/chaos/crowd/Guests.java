@@ -3,7 +3,7 @@ package dev.dunlin.chaos.crowd;
 
 import dev.dunlin.chaos.client.PipelineClient;
 import dev.dunlin.chaos.client.Reply;
-import dev.dunlin.chaos.workload.Workers;
+import dev.dunlin.chaos.traffic.Workers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -4,8 +4,6 @@ package dev.dunlin.chaos.history;
 import dev.dunlin.chaos.cluster.HarnessException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -17,22 +15,30 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: any.
 public final class Recorder implements AutoCloseable {
-    /// Enough for hours of smoke-sized traffic; more is a runaway client.
-    static final int EVENTS_MAX = 4_000_000;
+    /// As many as can be checked with 1 GB of heap.
+    public static final int OPERATIONS_MAX = 1_500_000;
 
     private final long originNs = System.nanoTime();
     private final AtomicInteger nextProcess = new AtomicInteger();
-    private final Object lock = new Object();
-    private final List<Event> events = new ArrayList<>();
+    private final String id;
+    private final HistoryBuilder builder;
     private final HistoryFile file;
+    private long nextIndex;
 
     /// A recorder that writes through to `path`.
     public Recorder(Path path, HistoryHeader header) {
+        id = Long.toString(header.originEpochMs() / 100 % (36 * 36 * 36 * 36), 36);
+        builder = new HistoryBuilder(header);
         try {
-            file = HistoryFile.create(path, header);
+            file = new HistoryFile(path, header);
         } catch (IOException e) {
             throw new HarnessException("cannot create history file " + path, e);
         }
+    }
+
+    /// {@return a short name for this history's keys, so that a late request of an earlier run does not touch them}
+    public String id() {
+        return id;
     }
 
     /// {@return a process number that nobody used before}
@@ -45,7 +51,7 @@ public final class Recorder implements AutoCloseable {
         return System.nanoTime() - originNs;
     }
 
-    /// Appends one event and returns it with its index and time.
+    /// Appends a fault or an observation.
     public Event record(
             int process,
             Event.Kind kind,
@@ -54,46 +60,97 @@ public final class Recorder implements AutoCloseable {
             @Nullable String value,
             String node,
             @Nullable String detail) {
-        synchronized (lock) {
-            if (events.size() == EVENTS_MAX) {
-                throw new HarnessException("more than " + EVENTS_MAX + " events in one history");
-            }
-            var event =
-                    new Event(
-                            events.size(),
-                            nowNs(),
-                            process,
-                            kind,
-                            function,
-                            key,
-                            value,
-                            node,
-                            detail);
-            events.add(event);
-            try {
-                file.append(event);
-            } catch (IOException e) {
-                throw new HarnessException("cannot write the history file", e);
-            }
-            return event;
-        }
+        return append(process, kind, "", function, key, value, node, Event.NO_ENTRY, detail);
+    }
+
+    /// Appends the invocation of a client's operation.
+    public Event invoke(
+            int process,
+            String workload,
+            String function,
+            String key,
+            String argument,
+            String node) {
+        return append(
+                process,
+                Event.Kind.INVOKE,
+                workload,
+                function,
+                key,
+                argument.isEmpty() ? null : argument,
+                node,
+                Event.NO_ENTRY,
+                null);
+    }
+
+    /// Appends the outcome of the operation that began with `invoke`.
+    public void complete(
+            Event invoke,
+            Event.Kind kind,
+            @Nullable String result,
+            int position,
+            @Nullable String detail) {
+        append(
+                invoke.process(),
+                kind,
+                invoke.workload(),
+                invoke.function(),
+                invoke.key(),
+                result,
+                invoke.node(),
+                position,
+                detail);
     }
 
     /// {@return everything recorded so far}
-    public History history() {
-        synchronized (lock) {
-            return new History(events);
-        }
+    public synchronized History history() {
+        return builder.build();
     }
 
     @Override
-    public void close() {
-        synchronized (lock) {
-            try {
-                file.close();
-            } catch (IOException e) {
-                throw new HarnessException("cannot close the history file", e);
-            }
+    public synchronized void close() {
+        try {
+            file.close();
+        } catch (IOException e) {
+            throw new HarnessException("cannot close the history file", e);
         }
+    }
+
+    private synchronized Event append(
+            int process,
+            Event.Kind kind,
+            String workload,
+            String function,
+            String key,
+            @Nullable String value,
+            String node,
+            int position,
+            @Nullable String detail) {
+        if (nextIndex == 2L * OPERATIONS_MAX) {
+            throw new HarnessException(
+                    "more than "
+                            + OPERATIONS_MAX
+                            + " operations in one history; use shorter rounds or a lower rate");
+        }
+        var event =
+                new Event(
+                        nextIndex++,
+                        nowNs(),
+                        process,
+                        kind,
+                        workload,
+                        function,
+                        key,
+                        value,
+                        node,
+                        position,
+                        detail);
+        builder.add(event);
+        try {
+            file.append(event);
+        } catch (IOException e) {
+            throw new HarnessException("cannot write the history file", e);
+        }
+        return event;
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.kubernetes;
 
-import dev.dunlin.chaos.workload.Workers;
+import dev.dunlin.chaos.traffic.Workers;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;

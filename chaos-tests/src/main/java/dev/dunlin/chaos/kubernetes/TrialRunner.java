@@ -3,8 +3,8 @@ package dev.dunlin.chaos.kubernetes;
 
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.kubernetes.StepResult.ClientCost;
-import dev.dunlin.chaos.workload.StallMeter;
-import dev.dunlin.chaos.workload.Workers;
+import dev.dunlin.chaos.traffic.StallMeter;
+import dev.dunlin.chaos.traffic.Workers;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneOffset;

@@ -1,106 +1,110 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.nemesis;
 
-import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
-import dev.dunlin.chaos.cluster.HarnessException;
-import dev.dunlin.chaos.cluster.Link;
 import dev.dunlin.chaos.history.Event;
 import dev.dunlin.chaos.history.Recorder;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /// Injects faults and heals them, and puts both into the history.
 ///
-/// A fault counts from the moment when the kernel shows it, not from the request. Healing is idempotent. If
-/// this JVM dies, the run's watchdog removes everything that faults were injected into. Thread: one owner.
+/// An injection is INVOKE, then OK, or FAIL if it was not possible. A heal is INVOKE, then OK, or FAIL if the fault had no
+/// effect, or INFO if the heal did not finish. The value of all these events is the number of the fault in the run.
+/// If this JVM dies, the run's watchdog removes everything that faults were injected into. Thread: any.
 public final class Nemesis {
-    private final Cluster cluster;
     private final Recorder recorder;
-    private final List<Fault> active = new ArrayList<>();
+    private final AtomicInteger count = new AtomicInteger();
+    private final Map<Fault, Integer> active = Collections.synchronizedMap(new LinkedHashMap<>());
 
     /// A nemesis of this cluster.
     public Nemesis(Cluster cluster, Recorder recorder) {
-        this.cluster = cluster;
         this.recorder = recorder;
     }
 
-    /// When a fault began and when it was in place, in nanoseconds of the history.
+    /// When an injection or a heal began and when it was complete, in nanoseconds of the history.
     public record Completion(Fault fault, long startNs, long doneNs) {}
 
     /// Injects a fault and returns when it is in place.
     public Completion inject(Fault fault) {
-        if (!cluster.target().capabilities().contains(fault.kind())) {
-            throw new HarnessException(cluster.target().name() + " cannot inject " + fault.word());
+        int number = count.incrementAndGet();
+        long startNs =
+                record(Event.Kind.INVOKE, fault.name(), fault.subject(), number, fault.detail());
+        try {
+            fault.inject().run();
+        } catch (RuntimeException e) {
+            record(Event.Kind.FAIL, fault.name(), fault.subject(), number, e.getMessage());
+            throw e;
         }
-        active.add(fault);
-        return recorded(
+        active.put(fault, number);
+        return new Completion(
                 fault,
-                fault.word(),
-                () -> {
-                    switch (fault) {
-                        case Fault.Kill(String node) -> cluster.node(node).kill();
-                        case Fault.Pause(String node) -> cluster.node(node).pause();
-                        case Fault.Restart(String node) -> startIfDown(cluster.node(node));
-                        case Fault.Cut _ -> cluster.target().cut(activeCuts());
-                    }
-                });
+                startNs,
+                record(Event.Kind.OK, fault.name(), fault.subject(), number, fault.detail()));
     }
 
-    /// Ends a fault; nothing happens when it is not active.
+    /// Ends a fault; nothing happens when it is not active. Throws [NotHealedException] if the cluster does not recover.
     public Completion heal(Fault fault) {
-        if (!active.remove(fault)) {
+        Integer number = active.remove(fault);
+        if (number == null) {
             return new Completion(fault, recorder.nowNs(), recorder.nowNs());
         }
-        return recorded(
+        String function = "heal-" + fault.name();
+        long startNs = record(Event.Kind.INVOKE, function, fault.subject(), number, null);
+        boolean effective;
+        try {
+            effective = fault.heal().getAsBoolean();
+        } catch (RuntimeException e) {
+            record(Event.Kind.INFO, function, fault.subject(), number, e.getMessage());
+            throw e;
+        }
+        Event.Kind kind = effective ? Event.Kind.OK : Event.Kind.FAIL;
+        return new Completion(
                 fault,
-                "heal-" + fault.word(),
-                () -> {
-                    switch (fault) {
-                        case Fault.Kill(String node) -> startIfDown(cluster.node(node));
-                        case Fault.Pause(String node) -> cluster.node(node).resume();
-                        case Fault.Restart _ -> {}
-                        case Fault.Cut _ -> cluster.target().cut(activeCuts());
-                    }
-                });
+                startNs,
+                record(
+                        kind,
+                        function,
+                        fault.subject(),
+                        number,
+                        effective ? null : "no effect was observed"));
     }
 
-    /// Heals everything but dead nodes, which stay down unless a scenario restarts them.
-    public void healAllButKills() {
-        for (Fault fault : List.copyOf(active)) {
-            switch (fault) {
-                case Fault.Kill _, Fault.Restart _ -> active.remove(fault);
-                case Fault.Pause _, Fault.Cut _ -> heal(fault);
-            }
+    /// Leaves a fault unhealed. It counts as effective.
+    public void abandon(Fault fault) {
+        active.remove(fault);
+    }
+
+    /// Heals all active faults, the latest first.
+    public void healAll() {
+        List<Fault> faults;
+        synchronized (active) {
+            faults = List.copyOf(active.keySet());
         }
+        faults.reversed().forEach(this::heal);
     }
 
-    private void startIfDown(ChaosNode node) {
-        if (!node.isRunning()) {
-            node.start();
-        }
+    /// Records a fault that could not be prepared.
+    void skip(String name, String reason) {
+        int number = count.incrementAndGet();
+        record(Event.Kind.INVOKE, name, "-", number, null);
+        record(Event.Kind.FAIL, name, "-", number, reason);
     }
 
-    private Set<Link> activeCuts() {
-        Set<Link> links = new LinkedHashSet<>();
-        for (Fault fault : active) {
-            if (fault instanceof Fault.Cut(_, Set<Link> cut)) {
-                links.addAll(cut);
-            }
-        }
-        return links;
-    }
-
-    private Completion recorded(Fault fault, String word, Runnable action) {
-        Event start = event(Event.Kind.INVOKE, word, fault);
-        action.run();
-        Event done = event(Event.Kind.OK, word, fault);
-        return new Completion(fault, start.timeNs(), done.timeNs());
-    }
-
-    private Event event(Event.Kind kind, String word, Fault fault) {
-        return recorder.record(Event.NEMESIS, kind, word, fault.target(), null, "-", null);
+    private long record(
+            Event.Kind kind, String function, String subject, int number, @Nullable String detail) {
+        return recorder.record(
+                        Event.NEMESIS,
+                        kind,
+                        function,
+                        subject,
+                        Integer.toString(number),
+                        "-",
+                        detail)
+                .timeNs();
     }
 }

@@ -47,13 +47,13 @@ final class Comparison {
         String text() {
             return String.format(
                     Locale.ROOT,
-                    "%-28s %-48s %s %s   %s %s   %s",
+                    "%-27s %-12s median: %s %s, %s %s, %s",
                     scenario,
-                    measure.text() + ", " + measure.unit(),
+                    ConsoleReport.heading(measure),
                     firstLabel,
-                    first().text(),
+                    Html.number(first().median()),
                     secondLabel,
-                    second().text(),
+                    Html.number(second().median()),
                     ratio());
         }
     }
@@ -68,7 +68,7 @@ final class Comparison {
         Map<String, List<RunResult>> byScenario = new LinkedHashMap<>();
         for (RunResult result : results) {
             byScenario
-                    .computeIfAbsent(result.plan().scenario().name(), _ -> new ArrayList<>())
+                    .computeIfAbsent(result.plan().experiment().name(), _ -> new ArrayList<>())
                     .add(result);
         }
         List<Row> rows = new ArrayList<>();
@@ -95,10 +95,8 @@ final class Comparison {
     }
 
     private static List<Double> values(List<RunResult> runs, String label, Measure measure) {
-        return runs.stream()
-                .filter(run -> run.plan().server().label().equals(label))
-                .filter(run -> run.measures().containsKey(measure))
-                .map(run -> run.measures().getOrDefault(measure, 0.0))
-                .toList();
+        return Series.values(
+                runs.stream().filter(run -> run.plan().server().label().equals(label)).toList(),
+                measure);
     }
 }

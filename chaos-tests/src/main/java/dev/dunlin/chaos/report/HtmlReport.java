@@ -11,60 +11,93 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.regex.Matcher;
 
 /// The results for people: one page that needs no other file and no network.
-public final class HtmlReport {
-    /// The figures that appear in tables and headlines.
-    static final Set<Measure> HEADLINE =
-            EnumSet.of(
-                    Measure.FAILOVER_MS,
-                    Measure.ACK_WINDOW_MS,
-                    Measure.LOST_WRITES,
-                    Measure.ZOMBIE_ACKS,
-                    Measure.STALE_READS,
-                    Measure.OTHER_SHARDS_GAP_MS,
-                    Measure.SETTLE_MS);
-
-    // More pictures would make the page slow; the histories of all runs are kept next to it.
+final class HtmlReport {
+    /// More pictures would make the page slow; each run has its own in its directory.
     private static final int TIMELINES_OF_A_KIND_MAX = 3;
-    private static final int TIMELINES_OF_FAILURES_MAX = 20;
 
-    private HtmlReport() {}
+    private static final int TIMELINES_MAX = 60;
+
+    private final List<Measure> columns;
+    private final StringBuilder sections = new StringBuilder();
+    private final Map<String, Integer> counts = new HashMap<>();
+    private int timelines;
+    private String shrunk = "";
+
+    HtmlReport(List<Measure> columns) {
+        this.columns = columns;
+    }
+
+    /// Adds the section of a run, and writes its `timeline.svg`.
+    void add(RunResult result) {
+        int number =
+                counts.merge(
+                        result.plan().experiment().name() + " " + result.plan().server().label(),
+                        1,
+                        Integer::sum);
+        boolean failed = result.verdict() != Verdict.PASS;
+        String timeline = result.evidence() == null ? "" : TimelineSvg.draw(result.evidence());
+        if (!timeline.isEmpty()) {
+            String styled =
+                    timeline.replaceFirst(
+                            ">\n",
+                            Matcher.quoteReplacement(
+                                    " xmlns=\"http://www.w3.org/2000/svg\"><style>"
+                                            + styleSheet()
+                                            + "</style><rect width=\"100%\" height=\"100%\" fill=\"#fff\" style=\"fill:var(--card)\"/>\n"));
+            try {
+                Files.writeString(result.plan().dir().resolve("timeline.svg"), styled);
+            } catch (IOException e) {
+                throw new HarnessException("cannot write to " + result.plan().dir(), e);
+            }
+        }
+        boolean shown =
+                (failed || number <= TIMELINES_OF_A_KIND_MAX) && ++timelines <= TIMELINES_MAX;
+        sections.append(
+                RunSection.write(
+                        result,
+                        shown && (failed || (number == 1 && counts.size() <= 10)),
+                        shown ? timeline : "",
+                        columns));
+    }
+
+    void shrunk(String summary, String replay) {
+        shrunk =
+                "<div class=\"card\"><h3>Shrunk to "
+                        + Html.escape(summary)
+                        + "</h3><pre>"
+                        + Html.escape(replay)
+                        + "</pre></div>\n";
+    }
 
     /// Writes the page.
-    public static void write(Path file, List<RunResult> results, List<String> notRun, long seed)
+    void write(Path file, List<RunResult> results, List<String> notRun, long seed, Verdict overall)
             throws IOException {
-        Map<String, List<RunResult>> groups = new LinkedHashMap<>();
-        for (RunResult result : results) {
-            String group = result.plan().scenario().name() + '\0' + result.plan().server().label();
-            groups.computeIfAbsent(group, _ -> new ArrayList<>()).add(result);
-        }
         var out = new StringBuilder(256 * 1024);
         out.append("<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n");
         out.append("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n");
         out.append("<title>Dunlin chaos</title>\n<style>\n").append(styleSheet());
         out.append("</style></head>\n<body><main>\n");
-        header(out, results, seed);
-        verdicts(out, groups, notRun);
+        header(out, results, seed, overall);
+        verdicts(out, Series.of(results), notRun);
+        out.append(shrunk);
         comparison(out, results);
-        out.append("<h2>Runs</h2>\n").append(legend());
-        sections(out, groups);
+        out.append("<h2>Runs</h2>\n").append(sections);
         out.append(
-                "<footer>NT is the node timeout. A verdict comes from the history of what clients sent and saw; servers are"
-                        + " never asked how it went. CONTROL marks what stock Redis is known to do.</footer>\n");
+                "<footer>A verdict comes from what clients sent and saw. CONTROL marks a promise that a server of the control group does not keep.</footer>\n");
         out.append("</main></body></html>\n");
         Files.writeString(file, out);
     }
 
-    private static void header(StringBuilder out, List<RunResult> results, long seed) {
-        Verdict overall =
-                results.stream().map(RunResult::verdict).reduce(Verdict.PASS, Verdict::worse);
-        Verdict shown = results.isEmpty() ? Verdict.HARNESS : overall;
+    private static void header(
+            StringBuilder out, List<RunResult> results, long seed, Verdict shown) {
         out.append("<header>").append(bird()).append("<div><h1>Dunlin chaos</h1>\n");
         out.append("<p class=\"sub\">").append(results.size()).append(" runs, seed ").append(seed);
         results.stream()
@@ -73,33 +106,32 @@ public final class HtmlReport {
                         out.append(", node timeout ")
                                 .append(first.plan().settings().nodeTimeoutMs())
                                 .append(" ms, ")
-                                .append(Html.escape(first.plan().environment())));
+                                .append(Html.escape(first.plan().target())));
         out.append("</p></div>\n<div class=\"overall\"><span class=\"pill big ").append(shown);
         out.append("\">").append(shown).append("</span></div></header>\n");
     }
 
-    private static void verdicts(
-            StringBuilder out, Map<String, List<RunResult>> groups, List<String> notRun) {
-        out.append("<div class=\"card scroll\"><table><tr><th>scenario</th><th>server</th>");
+    private void verdicts(
+            StringBuilder out, Collection<List<RunResult>> groups, List<String> notRun) {
+        out.append("<div class=\"card scroll\"><table><tr><th>experiment</th><th>server</th>");
         out.append("<th class=\"number\">runs</th><th>verdict</th>");
-        for (Measure measure : HEADLINE) {
+        for (Measure measure : columns) {
             out.append("<th class=\"number\" title=\"").append(Html.escape(measure.text()));
             out.append("\">").append(Html.escape(measure.brief()));
             out.append(measure.unit().equals("ms") ? ", ms" : "").append("</th>");
         }
         out.append("</tr>\n");
-        for (List<RunResult> runs : groups.values()) {
+        for (List<RunResult> runs : groups) {
             RunResult first = runs.getFirst();
-            Verdict worst =
-                    runs.stream().map(RunResult::verdict).reduce(Verdict.PASS, Verdict::worse);
+            Verdict worst = Series.verdict(runs);
             out.append("<tr><td class=\"name\">")
-                    .append(Html.escape(first.plan().scenario().name()));
+                    .append(Html.escape(first.plan().experiment().name()));
             out.append("</td><td class=\"name\">");
             out.append(Html.escape(first.plan().server().label()));
             out.append("</td><td class=\"number\">").append(runs.size()).append("</td><td>");
             out.append(RunSection.verdict(worst, runs)).append("</td>");
-            for (Measure measure : HEADLINE) {
-                out.append(cell(values(runs, measure)));
+            for (Measure measure : columns) {
+                out.append(cell(Series.values(runs, measure)));
             }
             out.append("</tr>\n");
         }
@@ -128,14 +160,14 @@ public final class HtmlReport {
                 + "</td>";
     }
 
-    private static void comparison(StringBuilder out, List<RunResult> results) {
+    private void comparison(StringBuilder out, List<RunResult> results) {
         List<Comparison.Row> rows = Comparison.of(results);
         if (rows.isEmpty()) {
             distributions(out, results);
             return;
         }
         out.append(
-                "<h2>Side by side</h2>\n<div class=\"card scroll\"><table><tr><th>scenario</th>");
+                "<h2>Side by side</h2>\n<div class=\"card scroll\"><table><tr><th>experiment</th>");
         out.append("<th>figure</th><th class=\"number\">")
                 .append(Html.escape(rows.getFirst().firstLabel()));
         out.append("</th><th class=\"number\">").append(Html.escape(rows.getFirst().secondLabel()));
@@ -157,23 +189,23 @@ public final class HtmlReport {
     }
 
     // One server, several runs: the spread of its failovers is the interesting part.
-    private static void distributions(StringBuilder out, List<RunResult> results) {
+    private void distributions(StringBuilder out, List<RunResult> results) {
         Map<String, List<RunResult>> byScenario = new LinkedHashMap<>();
         for (RunResult result : results) {
             byScenario
-                    .computeIfAbsent(result.plan().scenario().name(), _ -> new ArrayList<>())
+                    .computeIfAbsent(result.plan().experiment().name(), _ -> new ArrayList<>())
                     .add(result);
         }
         if (byScenario.values().stream().noneMatch(runs -> runs.size() > 1)) {
             return;
         }
         out.append(
-                "<h2>Every run</h2>\n<div class=\"card scroll\"><table><tr><th>scenario</th><th>figure</th>");
+                "<h2>Every run</h2>\n<div class=\"card scroll\"><table><tr><th>experiment</th><th>figure</th>");
         out.append("<th class=\"number\">min</th><th class=\"number\">median</th>");
         out.append("<th class=\"number\">max</th><th></th></tr>\n");
         byScenario.forEach((scenario, runs) -> {
-            for (Measure measure : HEADLINE) {
-                List<Double> values = values(runs, measure);
+            for (Measure measure : columns) {
+                List<Double> values = Series.values(runs, measure);
                 if (values.size() > 1 && Distribution.of(values).max() > 0) {
                     Distribution all = Distribution.of(values);
                     out.append("<tr><td>").append(Html.escape(scenario)).append("</td><td>");
@@ -189,53 +221,6 @@ public final class HtmlReport {
         out.append("</table></div>\n");
     }
 
-    private static void sections(StringBuilder out, Map<String, List<RunResult>> groups) {
-        int failures = 0;
-        for (List<RunResult> runs : groups.values()) {
-            for (int index = 0; index < runs.size(); index++) {
-                boolean failed = runs.get(index).verdict() != Verdict.PASS;
-                failures += failed ? 1 : 0;
-                boolean timeline =
-                        index < TIMELINES_OF_A_KIND_MAX
-                                || (failed && failures <= TIMELINES_OF_FAILURES_MAX);
-                boolean open = (index == 0 && groups.size() <= 10) || (failed && timeline);
-                out.append(RunSection.write(runs.get(index), open, timeline));
-            }
-        }
-    }
-
-    private static List<Double> values(List<RunResult> runs, Measure measure) {
-        return runs.stream()
-                .filter(run -> run.measures().containsKey(measure))
-                .map(run -> run.measures().getOrDefault(measure, 0.0))
-                .toList();
-    }
-
-    // The patterns are defined once here and used by all pictures.
-    private static String legend() {
-        return """
-        <svg viewBox="0 0 1180 24" width="100%" role="img" aria-label="legend">
-        <defs>
-        <pattern id="hatch" width="4" height="4" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
-        <rect width="4" height="4" style="fill:var(--card)"/><rect width="2" height="4" style="fill:var(--lost)"/></pattern>
-        <pattern id="silence" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(-45)">
-        <rect width="7" height="7" style="fill:var(--replica)"/><rect width="3" height="7" style="fill:var(--silent)"/></pattern>
-        </defs>
-        <rect class="primary" x="1" y="4" width="26" height="15" rx="4"/><text x="33" y="16">primary</text>
-        <rect class="replica" x="96" y="4" width="26" height="15" rx="4"/><text x="128" y="16">replica</text>
-        <rect class="silent" x="186" y="4" width="26" height="15" rx="4"/><text x="218" y="16">silent</text>
-        <circle class="ack" cx="280" cy="12" r="6"/><text x="292" y="16">acknowledged in 50 ms</text>
-        <circle class="lost" cx="452" cy="12" r="6"/><text x="464" y="16">acknowledged, then lost</text>
-        <rect class="fault" x="620" y="6" width="26" height="12" rx="3"/><text x="652" y="16">fault</text>
-        <line class="promote" x1="698" y1="12" x2="728" y2="12"/><text x="734" y="16">take-over</text>
-        <rect class="served" x="800" y="6" width="20" height="12"/><text x="826" y="16">writes kept</text>
-        <rect class="unserved" x="906" y="6" width="20" height="12"/><text x="932" y="16">none</text>
-        <circle class="latency" cx="985" cy="12" r="3"/><text x="994" y="16">median wait</text>
-        <circle class="latencymax" cx="1080" cy="12" r="3"/><text x="1089" y="16">longest wait</text>
-        </svg>
-        """;
-    }
-
     private static String bird() {
         return """
         <svg width="74" height="44" viewBox="0 0 74 44" aria-hidden="true" fill="none" stroke="var(--ack)" stroke-width="2.4"
@@ -244,12 +229,14 @@ public final class HtmlReport {
         """;
     }
 
-    static String styleSheet() throws IOException {
+    static String styleSheet() {
         try (InputStream in = HtmlReport.class.getResourceAsStream("report.css")) {
             if (in == null) {
                 throw new HarnessException("report.css is not on the class path");
             }
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new HarnessException("cannot read report.css", e);
         }
     }
 }

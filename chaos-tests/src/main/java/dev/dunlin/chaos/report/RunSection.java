@@ -1,51 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.report;
 
-import dev.dunlin.chaos.checker.LostWrites;
 import dev.dunlin.chaos.run.Claim;
-import dev.dunlin.chaos.run.Evidence;
+import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.RunResult;
 import dev.dunlin.chaos.run.Verdict;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /// One run on the page: its timeline, its claims, and where its files are.
 final class RunSection {
     private RunSection() {}
 
     /// @param open whether the section starts unfolded
-    /// @param timeline whether its timeline is drawn
-    static String write(RunResult result, boolean open, boolean timeline) {
-        var out = new StringBuilder(64 * 1024);
+    /// @param timeline its picture, or an empty text
+    static String write(RunResult result, boolean open, String timeline, List<Measure> columns) {
+        var out = new StringBuilder();
         String folder = Html.escape(String.valueOf(result.plan().dir().getFileName()));
         out.append("<details class=\"card\"").append(open ? " open" : "").append(">\n<summary>");
-        out.append("<h3>").append(Html.escape(result.plan().scenario().name())).append("</h3>");
+        out.append("<h3>").append(Html.escape(result.plan().experiment().name())).append("</h3>");
         out.append("<span>").append(Html.escape(result.plan().server().label()));
         out.append(" <span class=\"sub\">#")
                 .append(folder.split("-", -1)[0])
                 .append("</span></span>");
         out.append(verdict(result.verdict(), List.of(result)));
         out.append("<span class=\"figures\">")
-                .append(headline(result))
+                .append(headline(result, columns))
                 .append("</span></summary>\n");
-        out.append("<p class=\"sub\">").append(Html.escape(result.plan().scenario().story()));
+        out.append("<p class=\"sub\">")
+                .append(Html.escape(result.plan().experiment().description()));
         out.append("</p>\n");
-        Evidence evidence = result.evidence();
+
         String failure = result.failure();
         if (failure != null) {
             out.append("<pre class=\"HARNESS\">").append(Html.escape(failure)).append("</pre>\n");
         }
-        if (evidence != null && timeline) {
-            out.append("<div class=\"scroll\">").append(TimelineSvg.draw(evidence));
-            out.append("</div>\n");
-        }
-        if (evidence != null && !evidence.lost().lost().isEmpty()) {
-            out.append("<p class=\"sub\">Lost: ").append(causes(evidence.lost())).append("</p>\n");
-        }
+        out.append("<div class=\"scroll\">").append(timeline).append("</div>\n");
         claims(out, result.claims());
+        out.append("<pre>").append(Html.escape(result.plan().replay())).append("</pre>\n");
         out.append("<p class=\"sub\">Seed ").append(result.plan().seed());
-        out.append(", ").append(Html.escape(result.plan().environment()));
+        out.append(", ").append(Html.escape(result.plan().target()));
         out.append(", node timeout ").append(result.plan().settings().nodeTimeoutMs());
         out.append(" ms. Files: <a href=\"")
                 .append(folder)
@@ -63,11 +57,11 @@ final class RunSection {
         return Html.pill(verdict == Verdict.PASS && control ? Claim.Status.CONTROL : verdict);
     }
 
-    private static String headline(RunResult result) {
+    private static String headline(RunResult result, List<Measure> columns) {
         List<String> figures = new ArrayList<>();
         result.measures()
                 .forEach((measure, value) -> {
-                    if (value > 0 && HtmlReport.HEADLINE.contains(measure)) {
+                    if (value > 0 && columns.contains(measure)) {
                         figures.add(
                                 Html.escape(measure.text())
                                         + " "
@@ -77,17 +71,6 @@ final class RunSection {
                     }
                 });
         return String.join(" · ", figures);
-    }
-
-    private static String causes(LostWrites.Result lost) {
-        List<String> causes = new ArrayList<>();
-        for (LostWrites.Cause cause : LostWrites.Cause.values()) {
-            long count = lost.count(cause);
-            if (count > 0) {
-                causes.add(String.format(Locale.ROOT, "%,d %s", count, cause.text()));
-            }
-        }
-        return String.join(", ", causes);
     }
 
     private static void claims(StringBuilder out, List<Claim> claims) {

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Locale;
 
 /// The results for machines; field names are stable, so that trends can be drawn over months.
-public final class SummaryJson {
+final class SummaryJson {
     private SummaryJson() {}
 
     /// Writes the file.
-    public static void write(Path file, List<RunResult> results, List<String> notRun, long seed)
+    static void write(Path file, List<RunResult> results, List<String> notRun, long seed)
             throws IOException {
         ObjectNode root = JsonFile.report(notRun, seed);
         ArrayNode runs = root.putArray("runs");
@@ -24,15 +24,16 @@ public final class SummaryJson {
     }
 
     private static void addRun(ObjectNode run, RunResult result) {
-        run.put("scenario", result.plan().scenario().name());
+        run.put("scenario", result.plan().experiment().name());
         run.put("server", result.plan().server().label());
-        run.put("environment", result.plan().environment());
+        run.put("environment", result.plan().target());
         run.put("nodeTimeoutMs", result.plan().settings().nodeTimeoutMs());
         run.put("seed", result.plan().seed());
         run.put("verdict", result.verdict().name());
         run.put("durationMs", result.durationMs());
         run.put("failure", result.failure());
         run.put("folder", String.valueOf(result.plan().dir().getFileName()));
+        run.put("replay", result.plan().replay());
         ObjectNode measures = run.putObject("measures");
         result.measures()
                 .forEach((measure, value) ->
@@ -46,6 +47,7 @@ public final class SummaryJson {
             node.put("promise", claim.promise());
             node.put("status", claim.status().name());
             node.put("finding", claim.finding());
+            claim.witness().forEach(node.putArray("witness")::add);
         }
     }
 }

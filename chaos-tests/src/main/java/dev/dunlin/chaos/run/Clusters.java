@@ -2,11 +2,12 @@
 package dev.dunlin.chaos.run;
 
 import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.Target;
-import dev.dunlin.chaos.cluster.Targets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -21,39 +22,39 @@ public final class Clusters implements AutoCloseable {
     private static final Duration RENEWING = Duration.ofSeconds(30);
 
     private final int runsEach;
-    private final Map<Key, Stand> stands = new HashMap<>();
+    private final Map<Key, Lease> leases = new HashMap<>();
 
     /// Clusters that serve at most `runsEach` runs each.
     public Clusters(int runsEach) {
         this.runsEach = runsEach;
     }
 
-    private record Key(String server, String environment) {
+    private record Key(String server, String target) {
         static Key of(RunPlan plan) {
-            return new Key(plan.server().executable().toString(), plan.environment());
+            return new Key(plan.server().executable().toString(), plan.target());
         }
     }
 
-    /// A place for one run: an environment and, once it is formed, the cluster in it.
-    public static final class Stand implements AutoCloseable {
-        private final Target environment;
+    /// A place for one run: a target and, once it is formed, the cluster in it.
+    static final class Lease implements AutoCloseable {
+        private final Target target;
         private @Nullable Cluster cluster;
         private int runs;
 
-        Stand(Target environment) {
-            this.environment = environment;
+        Lease(Target target) {
+            this.target = target;
         }
 
-        public Target environment() {
-            return environment;
+        Target target() {
+            return target;
         }
 
         /// {@return the cluster, formed now or renewed}
-        public Cluster cluster(RunPlan plan) {
+        Cluster cluster(RunPlan plan) {
             Cluster current = cluster;
             runs++;
             if (current == null) {
-                current = Cluster.form(environment, plan.server(), plan.settings());
+                current = Cluster.form(target, plan.server(), withDebugCommand(plan.settings()));
                 cluster = current;
             }
             return current;
@@ -61,39 +62,51 @@ public final class Clusters implements AutoCloseable {
 
         @Override
         public void close() {
-            environment.close();
+            target.close();
         }
     }
 
     /// {@return a place for this run}
-    public Stand take(RunPlan plan) {
-        Stand waiting = stands.remove(Key.of(plan));
+    Lease take(RunPlan plan) {
+        Lease waiting = leases.remove(Key.of(plan));
         if (waiting != null) {
             return waiting;
         }
-        return new Stand(Targets.open(plan.environment()));
+        return new Lease(AllTargets.open(plan.target()));
     }
 
     /// Takes a place back after its run, and either keeps it for the next run or removes it.
-    public void giveBack(RunPlan plan, Stand stand, boolean healed) {
-        Cluster cluster = stand.cluster;
-        if (!healed || cluster == null || stand.runs >= runsEach) {
-            stand.close();
+    void giveBack(RunPlan plan, Lease lease, boolean healed) {
+        Cluster cluster = lease.cluster;
+        if (!healed || cluster == null || lease.runs >= runsEach) {
+            lease.close();
             return;
         }
         try {
             cluster.renew(RENEWING);
         } catch (HarnessException _) {
             // The next run gets a new cluster instead. Whether this one settles was already judged.
-            stand.close();
+            lease.close();
             return;
         }
-        stands.put(Key.of(plan), stand);
+        leases.put(Key.of(plan), lease);
     }
 
     @Override
     public void close() {
-        stands.values().forEach(Stand::close);
-        stands.clear();
+        leases.values().forEach(Lease::close);
+        leases.clear();
+    }
+
+    /// The final check compares replicas by DEBUG DIGEST.
+    private static ClusterSettings withDebugCommand(ClusterSettings settings) {
+        Map<String, String> directives = new LinkedHashMap<>(settings.directives());
+        directives.putIfAbsent("enable-debug-command", "yes");
+        return new ClusterSettings(
+                settings.primaries(),
+                settings.replicas(),
+                settings.nodeTimeoutMs(),
+                directives,
+                settings.options());
     }
 }

@@ -1,23 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.run;
 
-/// The figures that runs are compared by. Lower is better for all of them.
+/// The figures that runs are compared by.
 public enum Measure {
+    /// Operations that were acknowledged.
+    OPERATIONS("acknowledged operations", "operations", ""),
+    /// Faults that took effect.
+    FAULTS("faults that took effect", "faults", ""),
+    /// Replicas that became primaries.
+    FAILOVERS("failovers", "failovers", ""),
+    /// Lost writes that WAIT had confirmed on all replicas.
+    CONFIRMED_LOST("lost after WAIT", "confirmed", "writes"),
+    /// Operations that a replaced primary answered although they were sent after the new one had served.
+    SERVED_BY_OLD_PRIMARY("answered by a replaced primary", "late answers", "operations"),
     /// Fault to the first write acknowledged by another node.
     FAILOVER_MS("failover", "failover", "ms"),
     /// How long the hit primary kept acknowledging writes that were sent after the fault was in place.
-    ACK_WINDOW_MS("old primary kept acknowledging", "ack window", "ms"),
+    ACK_WINDOW_MS("old primary kept acknowledging", "acks for", "ms"),
     /// Number of writes acknowledged by the hit primary that were sent after the fault was in place.
     ACKED_AFTER_FAULT(
             "acknowledged after the fault by the old primary", "acked after fault", "writes"),
     /// Acknowledged writes that are missing at the end.
     LOST_WRITES("acknowledged and lost", "lost", "writes"),
     /// Time between the first and the last acknowledgement of a lost write.
-    LOST_SPAN_MS("lost window", "lost window", "ms"),
+    LOST_SPAN_MS("lost window", "window", "ms"),
     /// Writes acknowledged by the old primary after its successor had acknowledged one.
-    ZOMBIE_ACKS("zombie acknowledgements", "zombie acks", "writes"),
+    ZOMBIE_ACKS("zombie acknowledgements", "late acks", "writes"),
     /// Reads that returned less than was acknowledged before they began.
-    STALE_READS("stale reads", "stale reads", "reads"),
+    STALE_READS("stale reads", "stale", "reads"),
     /// Longest time without an acknowledged write on a shard that was not hit.
     OTHER_SHARDS_GAP_MS("longest gap on other shards", "gap elsewhere", "ms"),
     /// Heal (or the end of the fault) to a settled cluster.

@@ -3,21 +3,19 @@ package dev.dunlin.chaos.run;
 
 import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
-import dev.dunlin.chaos.scenario.Scenario;
 import java.nio.file.Path;
 
 /// One run to carry out.
 ///
-/// @param scenario what happens
-/// @param server the server it happens to
-/// @param environment name of the environment
-/// @param settings the cluster's settings
+/// @param target name of the target
 /// @param seed seed of everything random in the harness
-/// @param dir folder for the history and the nodes' logs
+/// @param dir directory for the history and the nodes' logs
+/// @param replay the command that repeats the run
 public record RunPlan(
-        Scenario scenario,
+        Experiment experiment,
         ServerUnderTest server,
-        String environment,
+        String target,
         ClusterSettings settings,
         long seed,
-        Path dir) {}
+        Path dir,
+        String replay) {}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.run;
 
+import dev.dunlin.chaos.cluster.ServerKind;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -25,5 +26,30 @@ public record RunResult(
         return claims.stream()
                 .map(Claim::verdict)
                 .reduce(failure == null ? Verdict.PASS : Verdict.HARNESS, Verdict::worse);
+    }
+
+    /// {@return whether its verdict counts for the exit code; that of a server beside the one under test does not}
+    public boolean decides() {
+        return plan.server().kind() != ServerKind.CONTROL;
+    }
+
+    /// {@return the result without its history and its workloads, which take much memory}
+    public RunResult withoutEvidence() {
+        var experiment =
+                new Experiment(
+                        plan.experiment().name(),
+                        plan.experiment().description(),
+                        List.of(),
+                        _ -> {});
+        var bare =
+                new RunPlan(
+                        experiment,
+                        plan.server(),
+                        plan.target(),
+                        plan.settings(),
+                        plan.seed(),
+                        plan.dir(),
+                        plan.replay());
+        return new RunResult(bare, claims, measures, null, failure, durationMs);
     }
 }

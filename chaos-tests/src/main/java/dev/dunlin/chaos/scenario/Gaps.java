@@ -7,10 +7,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /// How long shards that were not hit went without an acknowledged write.
-public final class Gaps {
+final class Gaps {
     private Gaps() {}
 
-    public static double longestMs(History history, String hitTag, long fromNs, long toNs) {
+    static double longestMs(History history, String hitTag, long fromNs, long toNs) {
         Map<String, Long> lastNs = new HashMap<>();
         long longestNs = 0;
         for (Operation operation : history.operations()) {

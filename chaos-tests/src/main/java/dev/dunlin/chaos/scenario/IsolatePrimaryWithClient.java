@@ -1,26 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.scenario;
 
-import dev.dunlin.chaos.checker.FaultWindow;
 import dev.dunlin.chaos.cluster.Capability;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Link;
 import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.history.Operation;
-import dev.dunlin.chaos.nemesis.Fault;
 import dev.dunlin.chaos.nemesis.Grudge;
 import dev.dunlin.chaos.nemesis.Nemesis;
+import dev.dunlin.chaos.nemesis.NetworkFaults;
 import dev.dunlin.chaos.run.Claim;
-import dev.dunlin.chaos.run.Evidence;
 import dev.dunlin.chaos.run.Measure;
-import dev.dunlin.chaos.workload.FailoverProbe;
-import dev.dunlin.chaos.workload.JudgedClient;
+import dev.dunlin.chaos.run.RunContext;
+import dev.dunlin.chaos.traffic.JudgedClient;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /// A primary is cut off together with clients that keep writing to it. Everything it acknowledges
 /// from then on is lost, so the time until it stops is the price of asynchronous replication.
@@ -107,26 +103,31 @@ final class IsolatePrimaryWithClient implements Scenario {
         stage.startFollowingWriters(1, 200);
         stage.startRegisters(2);
         stage.startOtherShards();
-        try (JudgedClient first = stage.pinned(stage.primary(), Stage.GROUP_A)) {
+        try (JudgedClient first = stage.pinned(stage.primary(), RunContext.GROUP_A)) {
             first.write(stage.witnessKey(), "old");
         }
         Witness.startReader(stage);
         stage.warmUp();
         String primary = stage.primary().name();
         List<FailoverProbe> probes = stage.startFailoverProbes();
-        List<String> rest = new ArrayList<>(List.of(Stage.GROUP_B));
+        List<String> rest = new ArrayList<>(List.of(RunContext.GROUP_B));
         stage.cluster().nodes().stream()
                 .map(ChaosNode::name)
                 .filter(name -> !name.equals(primary))
                 .forEach(rest::add);
-        var fault = new Fault.Cut(primary, direction.links(List.of(primary, Stage.GROUP_A), rest));
+        var fault =
+                NetworkFaults.cut(
+                        stage.cluster(),
+                        "partition-with-clients",
+                        primary,
+                        direction.links(List.of(primary, RunContext.GROUP_A), rest));
         Nemesis.Completion cut = stage.nemesis().inject(fault);
         long promotedNs = stage.awaitPromotion(probes);
         if (promotedNs != FaultWindow.NEVER) {
             Witness.overwrite(stage, probes);
         }
         long elapsedMs = (stage.recorder().nowNs() - cut.startNs()) / 1_000_000;
-        stage.pass(
+        RunContext.pass(
                 stage.nodeTimeouts(3).minusMillis(elapsedMs).isNegative()
                         ? stage.nodeTimeouts(0.5)
                         : stage.nodeTimeouts(3).minusMillis(elapsedMs));
@@ -136,27 +137,22 @@ final class IsolatePrimaryWithClient implements Scenario {
     }
 
     @Override
-    public List<Claim> judge(Evidence evidence) {
+    public List<Claim> judge(Failover failover) {
         List<Claim> claims = new ArrayList<>();
-        claims.add(ackWindow(evidence));
+        claims.add(ackWindow(failover));
         claims.add(
                 Claim.safety(
-                        evidence.kind(),
+                        failover.kind(),
                         "C2",
                         "an isolated primary acknowledges nothing after its successor has",
-                        evidence.zombieAcks().isEmpty(),
-                        evidence.zombieAcks().size() + " acknowledged",
-                        CommonClaims.lines(evidence.zombieAcks())));
-        claims.add(Witness.notStale(evidence, "an isolated primary"));
-        if (evidence.kind() == ServerKind.REDIS) {
-            double nodeTimeoutMs = evidence.settings().nodeTimeoutMs();
-            Set<Operation> lost = new HashSet<>();
-            evidence.lost().lost().forEach(loss -> lost.add(loss.write()));
-            Set<Operation> after =
-                    evidence.ackedAfterFault().stream()
-                            .filter(write -> write.key().contains("}u:"))
-                            .collect(Collectors.toSet());
-            long lostAfter = after.stream().filter(lost::contains).count();
+                        failover.zombieAcks().isEmpty(),
+                        failover.zombieAcks().size() + " acknowledged",
+                        Failover.lines(failover.zombieAcks())));
+        claims.add(Witness.notStale(failover, "an isolated primary"));
+        if (failover.kind() == ServerKind.REDIS) {
+            double nodeTimeoutMs = failover.nodeTimeoutMs();
+            List<Operation> after = failover.ackedAfterFault();
+            long lostAfter = failover.lostOf(after);
             claims.add(
                     Claim.control(
                             "stock Redis loses what it acknowledges while cut off",
@@ -166,25 +162,25 @@ final class IsolatePrimaryWithClient implements Scenario {
             claims.add(
                     Claim.control(
                             "stock Redis goes on for about a node timeout or more",
-                            evidence.measure(Measure.ACK_WINDOW_MS)
+                            failover.measure(Measure.ACK_WINDOW_MS)
                                     > CONTROL_ACK_WINDOW_NODE_TIMEOUTS_MIN * nodeTimeoutMs,
-                            "%.0f ms".formatted(evidence.measure(Measure.ACK_WINDOW_MS))));
+                            "%.0f ms".formatted(failover.measure(Measure.ACK_WINDOW_MS))));
         }
         return claims;
     }
 
     /// {@return the claim that a cut-off primary stops in time}
-    static Claim ackWindow(Evidence evidence) {
-        double windowMs = evidence.measure(Measure.ACK_WINDOW_MS);
-        double nodeTimeouts = windowMs / evidence.settings().nodeTimeoutMs();
+    static Claim ackWindow(Failover failover) {
+        double windowMs = failover.measure(Measure.ACK_WINDOW_MS);
+        double nodeTimeouts = windowMs / failover.nodeTimeoutMs();
         return Claim.safety(
-                evidence.kind(),
+                failover.kind(),
                 "C2",
                 "a primary cut off from the majority stops acknowledging within %.1f node timeouts"
                         .formatted(ACK_WINDOW_NODE_TIMEOUTS_MAX),
                 nodeTimeouts <= ACK_WINDOW_NODE_TIMEOUTS_MAX,
                 "%.0f ms, %.2f node timeouts, %d writes"
-                        .formatted(windowMs, nodeTimeouts, evidence.ackedAfterFault().size()),
+                        .formatted(windowMs, nodeTimeouts, failover.ackedAfterFault().size()),
                 List.of());
     }
 }

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.scenario;
 
-import dev.dunlin.chaos.checker.FaultWindow;
 import dev.dunlin.chaos.cluster.Capability;
 import dev.dunlin.chaos.nemesis.Fault;
 import dev.dunlin.chaos.nemesis.Nemesis;
+import dev.dunlin.chaos.nemesis.ProcessFaults;
 import dev.dunlin.chaos.run.Claim;
-import dev.dunlin.chaos.run.Evidence;
-import dev.dunlin.chaos.workload.FailoverProbe;
+import dev.dunlin.chaos.run.RunContext;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -47,9 +46,11 @@ final class KillPrimary implements Scenario {
         stage.startOtherShards();
         stage.warmUp();
         List<FailoverProbe> probes = stage.startFailoverProbes();
-        Nemesis.Completion kill = stage.nemesis().inject(new Fault.Kill(stage.primary().name()));
+        Fault fault = ProcessFaults.kill(stage.cluster(), stage.primary());
+        Nemesis.Completion kill = stage.nemesis().inject(fault);
+        stage.nemesis().abandon(fault);
         long promotedNs = stage.awaitPromotion(probes);
-        stage.pass(Duration.ofSeconds(1));
+        RunContext.pass(Duration.ofSeconds(1));
         return new FaultWindow(
                 stage.primary().name(),
                 kill.startNs(),
@@ -59,7 +60,7 @@ final class KillPrimary implements Scenario {
     }
 
     @Override
-    public List<Claim> judge(Evidence evidence) {
+    public List<Claim> judge(Failover failover) {
         // A dead process acknowledges nothing.
         // What it had acknowledged is covered by the claims of every scenario.
         return List.of();

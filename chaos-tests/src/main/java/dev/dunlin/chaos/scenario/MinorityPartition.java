@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.scenario;
 
-import dev.dunlin.chaos.checker.FaultWindow;
 import dev.dunlin.chaos.cluster.Capability;
 import dev.dunlin.chaos.cluster.ChaosNode;
-import dev.dunlin.chaos.nemesis.Fault;
 import dev.dunlin.chaos.nemesis.Grudge;
 import dev.dunlin.chaos.nemesis.Nemesis;
+import dev.dunlin.chaos.nemesis.NetworkFaults;
 import dev.dunlin.chaos.run.Claim;
-import dev.dunlin.chaos.run.Evidence;
 import dev.dunlin.chaos.run.Measure;
+import dev.dunlin.chaos.run.RunContext;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// A whole shard is on the minority side, together with its clients. It must stop, no other node may take over,
 /// the other shards must go on, and afterwards nothing may be missing.
@@ -48,15 +48,20 @@ final class MinorityPartition implements Scenario {
         stage.startPinnedWriters(2, 200);
         stage.startOtherShards();
         stage.warmUp();
-        List<String> island = new ArrayList<>(List.of(Stage.GROUP_A));
-        List<String> rest = new ArrayList<>(List.of(Stage.GROUP_B));
+        List<String> island = new ArrayList<>(List.of(RunContext.GROUP_A));
+        List<String> rest = new ArrayList<>(List.of(RunContext.GROUP_B));
         List<ChaosNode> shard = stage.cluster().shard(Stage.SHARD);
         for (ChaosNode node : stage.cluster().nodes()) {
             (shard.contains(node) ? island : rest).add(node.name());
         }
-        var fault = new Fault.Cut("shard " + Stage.SHARD, Grudge.isolate(island, rest));
+        var fault =
+                NetworkFaults.cut(
+                        stage.cluster(),
+                        "partition-with-clients",
+                        shard.stream().map(ChaosNode::name).collect(Collectors.joining(",")),
+                        Grudge.isolate(island, rest));
         Nemesis.Completion cut = stage.nemesis().inject(fault);
-        stage.pass(stage.nodeTimeouts(3));
+        RunContext.pass(stage.nodeTimeouts(3));
         Nemesis.Completion heal = stage.nemesis().heal(fault);
         stage.awaitSettled();
         return new FaultWindow(
@@ -68,24 +73,21 @@ final class MinorityPartition implements Scenario {
     }
 
     @Override
-    public List<Claim> judge(Evidence evidence) {
-        double gapMs = evidence.measure(Measure.OTHER_SHARDS_GAP_MS);
+    public List<Claim> judge(Failover failover) {
+        double gapMs = failover.measure(Measure.OTHER_SHARDS_GAP_MS);
         return List.of(
-                IsolatePrimaryWithClient.ackWindow(evidence),
+                IsolatePrimaryWithClient.ackWindow(failover),
                 Claim.safety(
-                        evidence.kind(),
+                        failover.kind(),
                         "C3",
                         "with no failover nothing is lost",
-                        evidence.lost().lost().isEmpty(),
-                        evidence.lost().lost().size() + " lost",
-                        CommonClaims.lines(
-                                evidence.lost().lost().stream()
-                                        .map(loss -> loss.write())
-                                        .toList())),
+                        failover.evidence().lost().isEmpty(),
+                        failover.evidence().lost().size() + " lost",
+                        Failover.lines(failover.evidence().lost())),
                 Claim.liveness(
                         "C6",
                         "shards on the majority side go on without a gap of a node timeout",
-                        gapMs < evidence.settings().nodeTimeoutMs(),
+                        gapMs < failover.nodeTimeoutMs(),
                         "longest gap %.0f ms".formatted(gapMs)));
     }
 }

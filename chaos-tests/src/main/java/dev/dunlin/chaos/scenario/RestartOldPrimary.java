@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.scenario;
 
-import dev.dunlin.chaos.checker.FaultWindow;
-import dev.dunlin.chaos.checker.Promotions;
+import dev.dunlin.chaos.checker.Terms;
 import dev.dunlin.chaos.cluster.Capability;
 import dev.dunlin.chaos.nemesis.Fault;
 import dev.dunlin.chaos.nemesis.Nemesis;
+import dev.dunlin.chaos.nemesis.ProcessFaults;
 import dev.dunlin.chaos.run.Claim;
-import dev.dunlin.chaos.run.Evidence;
-import dev.dunlin.chaos.workload.FailoverProbe;
-import dev.dunlin.chaos.workload.JudgedClient;
+import dev.dunlin.chaos.run.RunContext;
+import dev.dunlin.chaos.traffic.JudgedClient;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -49,13 +48,14 @@ final class RestartOldPrimary implements Scenario {
         stage.startFollowingWriters(2, 200);
         stage.startRegisters(2);
         stage.startOtherShards();
-        try (JudgedClient first = stage.pinned(stage.primary(), Stage.GROUP_A)) {
+        try (JudgedClient first = stage.pinned(stage.primary(), RunContext.GROUP_A)) {
             first.write(stage.witnessKey(), "old");
         }
         stage.warmUp();
         List<FailoverProbe> probes = stage.startFailoverProbes();
         String primary = stage.primary().name();
-        Nemesis.Completion kill = stage.nemesis().inject(new Fault.Kill(primary));
+        Fault fault = ProcessFaults.kill(stage.cluster(), stage.primary());
+        Nemesis.Completion kill = stage.nemesis().inject(fault);
         long promotedNs = stage.awaitPromotion(probes);
         if (promotedNs == FaultWindow.NEVER) {
             return new FaultWindow(
@@ -63,18 +63,17 @@ final class RestartOldPrimary implements Scenario {
         }
         Witness.overwrite(stage, probes);
         stage.workers().start("believer", stopped -> believe(stage, stopped));
-        stage.pass(Duration.ofMillis(500));
-        Nemesis.Completion restart = stage.nemesis().inject(new Fault.Restart(primary));
-        stage.cluster().awaitServing(stage.primary());
+        RunContext.pass(Duration.ofMillis(500));
+        Nemesis.Completion restart = stage.nemesis().heal(fault);
         stage.awaitSettled();
         return new FaultWindow(
                 primary, kill.startNs(), kill.doneNs(), promotedNs, restart.startNs());
     }
 
     @Override
-    public List<Claim> judge(Evidence evidence) {
-        String returned = evidence.window().deposed();
-        boolean replica = Promotions.of(evidence.history()).deposed().contains(returned);
+    public List<Claim> judge(Failover failover) {
+        String returned = failover.window().deposed();
+        boolean replica = new Terms(failover.evidence().history()).demoted().contains(returned);
         return List.of(
                 Claim.liveness(
                         "C22",
@@ -82,22 +81,22 @@ final class RestartOldPrimary implements Scenario {
                         replica,
                         returned + (replica ? " is a replica" : " never became a replica")),
                 Claim.safety(
-                        evidence.kind(),
+                        failover.kind(),
                         "C2",
                         "a returning old primary acknowledges no write",
-                        evidence.zombieAcks().isEmpty(),
-                        evidence.zombieAcks().size() + " acknowledged",
-                        CommonClaims.lines(evidence.zombieAcks())),
-                Witness.notStale(evidence, "a returning old primary"));
+                        failover.zombieAcks().isEmpty(),
+                        failover.zombieAcks().size() + " acknowledged",
+                        Failover.lines(failover.zombieAcks())),
+                Witness.notStale(failover, "a returning old primary"));
     }
 
     private static void believe(Stage stage, BooleanSupplier stopped) {
-        try (JudgedClient client = stage.pinned(stage.primary(), Stage.GROUP_A)) {
+        try (JudgedClient client = stage.pinned(stage.primary(), RunContext.GROUP_A)) {
             for (int number = 0; !stopped.getAsBoolean(); number++) {
                 String value = "believer:" + number;
                 client.write(stage.tag() + "u:" + value, value);
                 client.read(stage.witnessKey());
-                stage.pass(Duration.ofMillis(10));
+                RunContext.pass(Duration.ofMillis(10));
             }
         }
     }

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.scenario;
 
-import dev.dunlin.chaos.checker.FaultWindow;
 import dev.dunlin.chaos.cluster.Capability;
 import dev.dunlin.chaos.run.Claim;
-import dev.dunlin.chaos.run.Evidence;
 import java.util.List;
 import java.util.Set;
 
@@ -29,5 +27,5 @@ public interface Scenario {
     FaultWindow play(Stage stage);
 
     /// {@return the claims of this scenario; those of every scenario are added by the runner}
-    List<Claim> judge(Evidence evidence);
+    List<Claim> judge(Failover failover);
 }

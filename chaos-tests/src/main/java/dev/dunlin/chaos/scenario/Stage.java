@@ -1,23 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.scenario;
 
-import dev.dunlin.chaos.checker.FaultWindow;
-import dev.dunlin.chaos.client.RawRespClient;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.history.Recorder;
 import dev.dunlin.chaos.nemesis.Nemesis;
-import dev.dunlin.chaos.workload.FailoverProbe;
-import dev.dunlin.chaos.workload.FollowingClient;
-import dev.dunlin.chaos.workload.JudgedClient;
-import dev.dunlin.chaos.workload.RegisterTraffic;
-import dev.dunlin.chaos.workload.UniqueWriter;
-import dev.dunlin.chaos.workload.Workers;
+import dev.dunlin.chaos.run.RunContext;
+import dev.dunlin.chaos.traffic.FollowingClient;
+import dev.dunlin.chaos.traffic.JudgedClient;
+import dev.dunlin.chaos.traffic.Workers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 
 /// What a scenario plays on: a formed cluster, a nemesis, and helpers that start judged traffic.
 ///
@@ -26,40 +21,25 @@ public final class Stage {
     /// The shard that is hit.
     public static final int SHARD = 0;
 
-    /// Clients on the side of the primary that is hit.
-    public static final String GROUP_A = "A";
-
-    /// Clients on the side of the majority.
-    public static final String GROUP_B = "B";
-
     /// Follows the hash tag in the witness key, whose reads show staleness.
     public static final String WITNESS_KIND = "z:";
 
     private static final Duration CLIENT_TIMEOUT = Duration.ofMillis(500);
     private static final Duration WARM_UP = Duration.ofSeconds(1);
     private static final int PROMOTION_NODE_TIMEOUTS = 10;
-    private static final int SETTLE_NODE_TIMEOUTS = 3;
-    private static final Duration RESYNC = Duration.ofSeconds(20);
     private static final Duration AFTER_SETTLING = Duration.ofMillis(300);
 
+    private final RunContext run;
     private final Cluster cluster;
-    private final Nemesis nemesis;
     private final Recorder recorder;
     private final Workers workers;
-    private final SplittableRandom random;
     private long settledNs = FaultWindow.NEVER;
 
-    Stage(
-            Cluster cluster,
-            Nemesis nemesis,
-            Recorder recorder,
-            Workers workers,
-            SplittableRandom random) {
-        this.cluster = cluster;
-        this.nemesis = nemesis;
-        this.recorder = recorder;
-        this.workers = workers;
-        this.random = random;
+    Stage(RunContext run) {
+        this.run = run;
+        cluster = run.cluster();
+        recorder = run.recorder();
+        workers = run.traffic();
     }
 
     /// {@return the cluster}
@@ -69,7 +49,7 @@ public final class Stage {
 
     /// {@return the nemesis}
     public Nemesis nemesis() {
-        return nemesis;
+        return run.nemesis();
     }
 
     /// {@return the history's recorder}
@@ -104,16 +84,13 @@ public final class Stage {
 
     /// {@return a client that talks to this node only}
     public JudgedClient pinned(ChaosNode node, String group) {
-        return new JudgedClient(
-                recorder,
-                new RawRespClient(
-                        node.address(), cluster.target().clientAddress(group), CLIENT_TIMEOUT),
-                node.name());
+        return new JudgedClient(cluster, recorder, node, group, CLIENT_TIMEOUT);
     }
 
     /// {@return a client that follows a shard's primary}
     public FollowingClient following(int shard, String group) {
-        return new FollowingClient(cluster, recorder, shard, group, CLIENT_TIMEOUT);
+        return new FollowingClient(
+                cluster, recorder, cluster.shard(shard).getFirst(), group, CLIENT_TIMEOUT);
     }
 
     /// Starts writers that stay with the primary which will be hit.
@@ -121,7 +98,9 @@ public final class Stage {
         for (int number = 0; number < count; number++) {
             String name = "a" + number;
             workers.start(
-                    name, new UniqueWriter(pinned(primary(), GROUP_A), tag(), name, perSecond));
+                    name,
+                    new UniqueWriter(
+                            pinned(primary(), RunContext.GROUP_A), tag(), name, perSecond));
         }
     }
 
@@ -130,7 +109,8 @@ public final class Stage {
         for (int number = 0; number < count; number++) {
             String name = "b" + number;
             workers.start(
-                    name, new UniqueWriter(following(SHARD, GROUP_B), tag(), name, perSecond));
+                    name,
+                    new UniqueWriter(following(SHARD, RunContext.GROUP_B), tag(), name, perSecond));
         }
     }
 
@@ -139,7 +119,10 @@ public final class Stage {
         var registers = new RegisterTraffic(tag());
         for (int number = 0; number < count; number++) {
             String name = "r" + number;
-            workers.start(name, registers.client(following(SHARD, GROUP_B), name, random.split()));
+            workers.start(
+                    name,
+                    registers.client(
+                            following(SHARD, RunContext.GROUP_B), name, run.random().split()));
         }
     }
 
@@ -150,7 +133,11 @@ public final class Stage {
                 String name = "o" + shard;
                 workers.start(
                         name,
-                        new UniqueWriter(following(shard, GROUP_B), cluster.tag(shard), name, 40));
+                        new UniqueWriter(
+                                following(shard, RunContext.GROUP_B),
+                                cluster.tag(shard),
+                                name,
+                                40));
             }
         }
     }
@@ -159,7 +146,7 @@ public final class Stage {
     public List<FailoverProbe> startFailoverProbes() {
         List<FailoverProbe> probes = new ArrayList<>();
         for (ChaosNode replica : cluster.shard(SHARD).subList(1, cluster.shard(SHARD).size())) {
-            JudgedClient client = pinned(replica, GROUP_B);
+            JudgedClient client = pinned(replica, RunContext.GROUP_B);
             if (!client.tryConnect()) {
                 throw new HarnessException("cannot reach replica " + replica.name());
             }
@@ -194,10 +181,10 @@ public final class Stage {
 
     /// Waits, under continuing traffic, until the healed cluster has settled; a cluster that does not is judged later.
     public void awaitSettled() {
-        if (cluster.awaitConverged(settleLimit()).isEmpty()) {
+        if (cluster.awaitConverged(run.settleLimit()).isEmpty()) {
             settledNs = recorder.nowNs();
         }
-        pass(AFTER_SETTLING);
+        RunContext.pass(AFTER_SETTLING);
     }
 
     /// {@return when the cluster was seen to have settled; [FaultWindow#NEVER] when it was not}
@@ -205,29 +192,14 @@ public final class Stage {
         return settledNs;
     }
 
-    /// {@return how long a healed cluster may take to settle}
-    Duration settleLimit() {
-        return nodeTimeouts(SETTLE_NODE_TIMEOUTS).plus(RESYNC);
-    }
-
     /// Lets traffic run undisturbed for a second and a random part of a node timeout, so that faults meet gossip in
     /// every phase.
     public void warmUp() {
-        pass(WARM_UP.plusMillis(random.nextLong(nodeTimeoutMs())));
+        RunContext.pass(WARM_UP.plusMillis(run.random().nextLong(nodeTimeoutMs())));
     }
 
     /// {@return a multiple of the node timeout}
     public Duration nodeTimeouts(double count) {
-        return Duration.ofMillis((long) (count * nodeTimeoutMs()));
-    }
-
-    /// Waits while the experiment goes on.
-    public void pass(Duration duration) {
-        try {
-            Thread.sleep(duration);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new HarnessException("interrupted during the experiment", e);
-        }
+        return run.nodeTimeouts(count);
     }
 }

@@ -4,9 +4,8 @@ package dev.dunlin.chaos.scenario;
 import dev.dunlin.chaos.checker.StaleReads;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.run.Claim;
-import dev.dunlin.chaos.run.Evidence;
-import dev.dunlin.chaos.workload.FailoverProbe;
-import dev.dunlin.chaos.workload.JudgedClient;
+import dev.dunlin.chaos.run.RunContext;
+import dev.dunlin.chaos.traffic.JudgedClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -24,29 +23,28 @@ final class Witness {
     }
 
     private static void read(Stage stage, BooleanSupplier stopped) {
-        try (JudgedClient reader = stage.pinned(stage.primary(), Stage.GROUP_A)) {
+        try (JudgedClient reader = stage.pinned(stage.primary(), RunContext.GROUP_A)) {
             while (!stopped.getAsBoolean()) {
                 reader.read(stage.witnessKey());
-                stage.pass(READ_INTERVAL);
+                RunContext.pass(READ_INTERVAL);
             }
         }
     }
 
     /// {@return the claim that `who` answers no read with an outdated value}
-    static Claim notStale(Evidence evidence, String who) {
+    static Claim notStale(Failover failover, String who) {
         return Claim.safety(
-                evidence.kind(),
+                failover.kind(),
                 "C7",
                 who + " answers no read with an outdated value",
-                evidence.stale().isEmpty(),
-                evidence.stale().size() + " stale reads",
-                CommonClaims.lines(
-                        evidence.stale().stream().map(StaleReads.BadRead::read).toList()));
+                failover.stale().isEmpty(),
+                failover.stale().size() + " stale reads",
+                Failover.lines(failover.stale().stream().map(StaleReads.BadRead::read).toList()));
     }
 
     /// Writes a newer value through the promoted node; a later read of an older one is stale.
     static void overwrite(Stage stage, List<FailoverProbe> probes) {
-        try (JudgedClient successor = stage.pinned(stage.promoted(probes), Stage.GROUP_B)) {
+        try (JudgedClient successor = stage.pinned(stage.promoted(probes), RunContext.GROUP_B)) {
             for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
                 if (successor.write(stage.witnessKey(), "new:" + attempt).isOk()) {
                     return;

@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.scenario;
 
-import dev.dunlin.chaos.checker.FaultWindow;
-import dev.dunlin.chaos.checker.LostWrites;
 import dev.dunlin.chaos.cluster.Capability;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.ServerKind;
-import dev.dunlin.chaos.nemesis.Fault;
 import dev.dunlin.chaos.nemesis.Nemesis;
+import dev.dunlin.chaos.nemesis.ProcessFaults;
 import dev.dunlin.chaos.run.Claim;
-import dev.dunlin.chaos.run.Evidence;
-import dev.dunlin.chaos.workload.FailoverProbe;
-import dev.dunlin.chaos.workload.JudgedClient;
+import dev.dunlin.chaos.run.RunContext;
+import dev.dunlin.chaos.traffic.JudgedClient;
+import dev.dunlin.chaos.traffic.KeyClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -24,7 +22,7 @@ final class ZombiePrimary implements Scenario {
     private static final int WRITES = 20;
 
     /// Enough to fill several read batches of a server, but few enough to fit into the socket of a frozen one.
-    private static final int PIPELINED = 2000;
+    private static final int PIPELINED = 1000;
 
     private static final int READS = 4;
     private static final Duration AFTER_WAKING = Duration.ofMillis(500);
@@ -60,11 +58,11 @@ final class ZombiePrimary implements Scenario {
         stage.startFollowingWriters(1, 200);
         stage.startRegisters(2);
         stage.startOtherShards();
-        try (JudgedClient writer = stage.pinned(stage.primary(), Stage.GROUP_A);
-                JudgedClient pipeline = stage.pinned(stage.primary(), Stage.GROUP_A);
-                JudgedClient early = stage.pinned(stage.primary(), Stage.GROUP_A);
-                JudgedClient stranger = stage.pinned(stage.primary(), Stage.GROUP_A);
-                JudgedClient reader = stage.pinned(stage.primary(), Stage.GROUP_A)) {
+        try (JudgedClient writer = stage.pinned(stage.primary(), RunContext.GROUP_A);
+                JudgedClient pipeline = stage.pinned(stage.primary(), RunContext.GROUP_A);
+                JudgedClient early = stage.pinned(stage.primary(), RunContext.GROUP_A);
+                JudgedClient newcomer = stage.pinned(stage.primary(), RunContext.GROUP_A);
+                JudgedClient reader = stage.pinned(stage.primary(), RunContext.GROUP_A)) {
             if (!writer.write(stage.witnessKey(), "old").isOk()
                     || !reader.read(stage.witnessKey()).isOk()
                     || !pipeline.tryConnect()
@@ -73,7 +71,7 @@ final class ZombiePrimary implements Scenario {
             }
             stage.warmUp();
             List<FailoverProbe> probes = stage.startFailoverProbes();
-            var fault = new Fault.Pause(stage.primary().name());
+            var fault = ProcessFaults.pause(stage.primary());
             Nemesis.Completion pause = stage.nemesis().inject(fault);
             List<JudgedClient.Pending> earlyWrites = send(stage, early, "early", WRITES);
             long promotedNs = stage.awaitPromotion(probes);
@@ -89,17 +87,17 @@ final class ZombiePrimary implements Scenario {
             }
             Witness.overwrite(stage, probes);
             List<JudgedClient.Pending> writes = send(stage, writer, "zombie", WRITES);
-            List<JudgedClient.Pending> strange = send(stage, stranger, "stranger", WRITES);
+            List<JudgedClient.Pending> fresh = send(stage, newcomer, "newcomer", WRITES);
             List<JudgedClient.Pending> piped = send(stage, pipeline, "pipeline", PIPELINED);
             List<JudgedClient.Pending> reads = new ArrayList<>();
             for (int number = 0; number < READS; number++) {
-                reads.add(reader.sendRead(stage.witnessKey()));
+                reads.add(reader.begin(KeyClient.get(stage.witnessKey())));
             }
             Nemesis.Completion wake = stage.nemesis().heal(fault);
             reads.forEach(reader::await);
             writes.forEach(writer::await);
             earlyWrites.forEach(early::await);
-            strange.forEach(stranger::await);
+            fresh.forEach(newcomer::await);
             piped.forEach(pipeline::await);
             hammer(stage, writer, reader);
             stage.awaitSettled();
@@ -113,20 +111,20 @@ final class ZombiePrimary implements Scenario {
     }
 
     @Override
-    public List<Claim> judge(Evidence evidence) {
+    public List<Claim> judge(Failover failover) {
         List<Claim> claims = new ArrayList<>();
-        int acks = evidence.zombieAcks().size();
-        long lost = evidence.lost().count(LostWrites.Cause.ZOMBIE);
+        int acks = failover.zombieAcks().size();
+        long lost = failover.lostOf(failover.zombieAcks());
         claims.add(
                 Claim.safety(
-                        evidence.kind(),
+                        failover.kind(),
                         "C2",
                         "a frozen primary acknowledges nothing after its successor has",
                         acks == 0,
                         acks + " acknowledged, " + lost + " of them lost",
-                        CommonClaims.lines(evidence.zombieAcks())));
-        claims.add(Witness.notStale(evidence, "a frozen primary"));
-        if (evidence.kind() == ServerKind.REDIS) {
+                        Failover.lines(failover.zombieAcks())));
+        claims.add(Witness.notStale(failover, "a frozen primary"));
+        if (failover.kind() == ServerKind.REDIS) {
             claims.add(
                     Claim.control(
                             "stock Redis acknowledges and loses all requests that waited for it",
@@ -135,8 +133,8 @@ final class ZombiePrimary implements Scenario {
             claims.add(
                     Claim.control(
                             "stock Redis answers the waiting reads with the old value",
-                            evidence.stale().size() >= READS,
-                            evidence.stale().size() + " of " + READS + " or more"));
+                            failover.stale().size() >= READS,
+                            failover.stale().size() + " of " + READS + " or more"));
         }
         return claims;
     }
@@ -146,7 +144,7 @@ final class ZombiePrimary implements Scenario {
         List<JudgedClient.Pending> sent = new ArrayList<>();
         for (int number = 0; number < count; number++) {
             String value = name + ":" + number;
-            sent.add(client.sendWrite(stage.tag() + "u:" + value, value));
+            sent.add(client.begin(KeyClient.set(stage.tag() + "u:" + value, value)));
         }
         return sent;
     }
@@ -158,7 +156,7 @@ final class ZombiePrimary implements Scenario {
             String value = "woken:" + number;
             writer.write(stage.tag() + "u:" + value, value);
             reader.read(stage.witnessKey());
-            stage.pass(HAMMER_INTERVAL);
+            RunContext.pass(HAMMER_INTERVAL);
         }
     }
 }

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Named experiments: topology, traffic, faults, claims, and what stock Redis is known to lose.
-///
-/// Read [Scenario] first, then [KillPrimary], the simplest one, and
-/// [ScenarioRunner], which carries out a run from the cluster to the verdict.
+/// Schedules of faults: [MixedFaults] plays any list of them, and each [Scenario] plays one fault with traffic that is timed to it.
 @NullMarked
 package dev.dunlin.chaos.scenario;
 

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Traffic that is judged afterwards, and observers that only watch.
+/// The workloads that can be combined with any faults.
 ///
-/// Read [Workers] first, which runs all of them, then [UniqueWriter], the simplest
-/// traffic, and [FollowingClient], which finds a shard's current primary.
+/// Read [Workloads] first, their list, then [KeyedWorkload], which runs their clients. What the results must be is in the package `checker`.
 @NullMarked
 package dev.dunlin.chaos.workload;
 

@@ -23,7 +23,7 @@ class LinearizableTest {
             List<Operation> valid =
                     RegisterHistories.valid(random, 2 + random.nextInt(5), 60, random.nextInt(30));
 
-            CheckResult result = Linearizable.check(valid);
+            CheckResult result = Linearizable.check(DataModels.REGISTER, valid);
 
             assertThat(result).as("seed %d", seed).isInstanceOf(CheckResult.Valid.class);
         }
@@ -40,7 +40,7 @@ class LinearizableTest {
             if (mutant != null) {
                 planted++;
 
-                CheckResult result = Linearizable.check(mutant);
+                CheckResult result = Linearizable.check(DataModels.REGISTER, mutant);
 
                 assertThat(result).as("seed %d", seed).isInstanceOf(CheckResult.Invalid.class);
             }
@@ -55,7 +55,7 @@ class LinearizableTest {
             List<Operation> tiny = tiny(random);
 
             boolean expected = someOrderWorks(tiny, new ArrayList<>(), null);
-            CheckResult result = Linearizable.check(tiny);
+            CheckResult result = Linearizable.check(DataModels.REGISTER, tiny);
 
             assertThat(result instanceof CheckResult.Valid)
                     .as("seed %d: %s", seed, tiny)
@@ -75,7 +75,8 @@ class LinearizableTest {
                         operation(2, false, "b", 30, 40, Event.Kind.OK),
                         operation(2, false, "a", 50, 60, Event.Kind.OK));
 
-        assertThat(Linearizable.check(operations)).isInstanceOf(CheckResult.Valid.class);
+        assertThat(Linearizable.check(DataModels.REGISTER, operations))
+                .isInstanceOf(CheckResult.Valid.class);
     }
 
     @Test
@@ -87,7 +88,8 @@ class LinearizableTest {
                         operation(1, true, "b", 10, 20, Event.Kind.OK),
                         operation(2, false, "a", 50, 60, Event.Kind.OK));
 
-        assertThat(Linearizable.check(operations)).isInstanceOf(CheckResult.Invalid.class);
+        assertThat(Linearizable.check(DataModels.REGISTER, operations))
+                .isInstanceOf(CheckResult.Invalid.class);
     }
 
     @Test
@@ -97,7 +99,8 @@ class LinearizableTest {
                         operation(0, true, "a", 0, 10, Event.Kind.FAIL),
                         operation(1, false, "a", 20, 30, Event.Kind.OK));
 
-        assertThat(Linearizable.check(operations)).isInstanceOf(CheckResult.Invalid.class);
+        assertThat(Linearizable.check(DataModels.REGISTER, operations))
+                .isInstanceOf(CheckResult.Invalid.class);
     }
 
     @Test
@@ -111,36 +114,28 @@ class LinearizableTest {
         }
         operations.add(operation(2, false, "slow", 1_000_100, 1_000_200, Event.Kind.OK));
 
-        assertThat(Linearizable.check(operations)).isInstanceOf(CheckResult.Valid.class);
+        assertThat(Linearizable.check(DataModels.REGISTER, operations))
+                .isInstanceOf(CheckResult.Valid.class);
     }
 
     @Test
     void givenMoreWorkThanTheCapAllows_whenChecked_thenTheAnswerIsUnknown() {
         List<Operation> operations = new ArrayList<>();
-        for (int process = 0; process < 14; process++) {
-            operations.add(operation(process, true, "v" + process, process, 1000, Event.Kind.OK));
+        for (int process = 0; process <= Linearizable.UNKNOWN_WRITES_MAX; process++) {
+            operations.add(
+                    operation(
+                            process,
+                            true,
+                            "v" + process,
+                            process,
+                            Operation.OPEN,
+                            Event.Kind.INFO));
         }
         operations.add(operation(20, false, "never", 2000, 2001, Event.Kind.OK));
 
-        CheckResult result = Linearizable.check(operations, false, 1000);
+        CheckResult result = Linearizable.check(DataModels.REGISTER, operations);
 
         assertThat(result).isInstanceOf(CheckResult.Unknown.class);
-    }
-
-    @Test
-    void givenAnyStartingValue_whenTheFirstReadSeesAForeignOne_thenItIsTakenAsTheStart() {
-        List<Operation> operations =
-                List.of(
-                        operation(0, false, "older", 0, 10, Event.Kind.OK),
-                        operation(0, true, "a", 20, 30, Event.Kind.OK),
-                        operation(0, false, "older", 40, 50, Event.Kind.OK));
-
-        CheckResult upToTheRead =
-                Linearizable.check(operations.subList(0, 2), true, Linearizable.CONFIGURATIONS_MAX);
-        CheckResult whole = Linearizable.check(operations, true, Linearizable.CONFIGURATIONS_MAX);
-
-        assertThat(upToTheRead).isInstanceOf(CheckResult.Valid.class);
-        assertThat(whole).isInstanceOf(CheckResult.Invalid.class);
     }
 
     @Test
@@ -151,12 +146,13 @@ class LinearizableTest {
                         operation(0, true, "b", 20, 30, Event.Kind.OK),
                         operation(7, false, "a", 40, 50, Event.Kind.OK));
 
-        CheckResult result = Linearizable.check(operations);
+        CheckResult result = Linearizable.check(DataModels.REGISTER, operations);
 
         assertThat(result).isInstanceOf(CheckResult.Invalid.class);
         assertThat(((CheckResult.Invalid) result).witness())
-                .anyMatch(line -> line.contains("value is then b"))
-                .anyMatch(line -> line.contains("read k = a") && line.contains("process 7"));
+                .singleElement()
+                .asString()
+                .contains("read k", "-> a (expected b)");
     }
 
     private static List<Operation> tiny(SplittableRandom random) {

@@ -5,44 +5,51 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.chaos.history.Event;
 import dev.dunlin.chaos.history.History;
+import dev.dunlin.chaos.history.MadeUpHistory;
 import org.junit.jupiter.api.Test;
 
 class MonotonicEpochTest {
     @Test
     void givenAFailover_whenEpochsGrow_thenItIsValid() {
-        assertThat(MonotonicEpoch.check(failover("replica:7")))
-                .isInstanceOf(CheckResult.Valid.class);
+        assertThat(MonotonicEpoch.check(MadeUpHistory.ofCluster().failover().end())).isEmpty();
     }
 
     @Test
     void givenANodeForgetsItsEpoch_whenChecked_thenItIsNamed() {
-        CheckResult result = MonotonicEpoch.check(failover("replica:0"));
+        History history =
+                MadeUpHistory.ofCluster()
+                        .fault("kill-node", "n1")
+                        .role("n1", Event.SILENT)
+                        .role("n1", "replica:0")
+                        .end();
 
-        assertThat(result).isInstanceOf(CheckResult.Invalid.class);
-        assertThat(((CheckResult.Invalid) result).witness())
+        assertThat(MonotonicEpoch.check(history))
                 .singleElement()
                 .asString()
-                .contains("n1 goes from epoch 1 back to 0");
+                .contains("n1 goes from primary:1 back to replica:0");
+    }
+
+    @Test
+    void
+            givenAFaultEmptiesTheDirectoryOfANode_whenItsEpochStartsAtZero_thenOnlyThatNodeIsExcused() {
+        History history =
+                MadeUpHistory.ofCluster()
+                        .fault("restart-empty-dir", "n1")
+                        .role("n1", "empty:0")
+                        .role("n2", "primary:1")
+                        .end();
+
+        assertThat(MonotonicEpoch.check(history)).singleElement().asString().contains("n2 goes");
     }
 
     @Test
     void givenTwoPrimariesEndInOneEpoch_whenChecked_thenBothAreNamed() {
-        CheckResult result = MonotonicEpoch.check(failover("primary:7"));
+        History history =
+                MadeUpHistory.ofCluster().role("n4", "primary:7").role("n1", "primary:7").end();
 
-        assertThat(result).isInstanceOf(CheckResult.Invalid.class);
-        assertThat(((CheckResult.Invalid) result).witness())
+        assertThat(MonotonicEpoch.check(history))
                 .singleElement()
                 .asString()
                 .contains("n1", "n4", "epoch 7");
-    }
-
-    private static History failover(String oldPrimaryAfterwards) {
-        return new WriteHistories()
-                .role("n1", "primary:1")
-                .role("n4", "replica:1")
-                .role("n1", Event.SILENT)
-                .role("n4", "primary:7")
-                .role("n1", oldPrimaryAfterwards)
-                .end();
     }
 }

@@ -77,7 +77,18 @@ final class RegisterHistories {
             long completeNs,
             Event.Kind kind) {
         return new Operation(
-                invokeNs, process, write, "k", value, "n1", invokeNs, completeNs, kind, null);
+                invokeNs,
+                process,
+                "register",
+                write ? Event.WRITE : Event.READ,
+                "k",
+                write ? String.valueOf(value) : "",
+                write ? "OK" : value,
+                "n1",
+                invokeNs,
+                completeNs,
+                kind,
+                1);
     }
 
     static Operation withValue(Operation operation, @Nullable String value) {

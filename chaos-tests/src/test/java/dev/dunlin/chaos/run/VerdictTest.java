@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.scenario.SampleRuns;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class VerdictTest {
+    private static final Path DIR = Path.of("unused");
+
     @Test
     void givenTheControlGroupShowsItsKnownLosses_whenJudged_thenItPasses() {
-        RunResult result = SampleRuns.zombie(ServerKind.REDIS, 20);
+        RunResult result = SampleRuns.zombie(ServerKind.REDIS, 20, DIR);
 
         assertThat(result.verdict()).isEqualTo(Verdict.PASS);
         assertThat(result.claims()).anyMatch(claim -> claim.status() == Claim.Status.CONTROL);
@@ -18,14 +21,14 @@ class VerdictTest {
 
     @Test
     void givenTheControlGroupLosesNothing_whenJudged_thenTheHarnessIsBlind() {
-        RunResult result = SampleRuns.zombie(ServerKind.REDIS, 0);
+        RunResult result = SampleRuns.zombie(ServerKind.REDIS, 0, DIR);
 
         assertThat(result.verdict()).isEqualTo(Verdict.HARNESS);
     }
 
     @Test
     void givenDunlinAcknowledgesOneZombieWrite_whenJudged_thenItIsASafetyViolation() {
-        RunResult result = SampleRuns.zombie(ServerKind.DUNLIN, 1);
+        RunResult result = SampleRuns.zombie(ServerKind.DUNLIN, 1, DIR);
 
         assertThat(result.verdict()).isEqualTo(Verdict.SAFETY);
         assertThat(result.measures())
@@ -36,7 +39,7 @@ class VerdictTest {
 
     @Test
     void givenDunlinAcknowledgesNothingLate_whenJudged_thenItPasses() {
-        RunResult result = SampleRuns.zombie(ServerKind.DUNLIN, 0);
+        RunResult result = SampleRuns.zombie(ServerKind.DUNLIN, 0, DIR);
 
         assertThat(result.claims()).allMatch(claim -> claim.status() == Claim.Status.HELD);
         assertThat(result.verdict()).isEqualTo(Verdict.PASS);
@@ -44,12 +47,13 @@ class VerdictTest {
 
     @Test
     void givenARunThatCouldNotBeCarriedOut_whenJudged_thenItIsTheHarness() {
-        assertThat(SampleRuns.failed("no ports").verdict()).isEqualTo(Verdict.HARNESS);
+        assertThat(SampleRuns.failed("no ports", DIR).verdict()).isEqualTo(Verdict.HARNESS);
     }
 
     @Test
     void givenAFailoverThatNobodyAskedFor_whenTheMachineIsCalm_thenItIsALivenessViolation() {
-        RunResult result = SampleRuns.zombieWithNeedlessFailover(ServerKind.DUNLIN);
+        RunResult result =
+                SampleRuns.zombie(ServerKind.DUNLIN, 0, DIR, run -> run.role("n5", "primary:8"));
 
         assertThat(result.verdict()).isEqualTo(Verdict.LIVENESS);
     }

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,13 @@ public final class RawRespClient implements AutoCloseable {
     /// Sends one command without waiting. If the result is empty, the command is in flight: call [#receive] once. Otherwise
     /// the outcome is already known: the node refused the connection (fail), or the socket broke while writing (info).
     public Optional<Outcome> send(String... command) {
+        return sendAll(List.of(List.of(command)));
+    }
+
+    /// As [#send], for several commands in one write. Call [#receive] once for each.
+    public Optional<Outcome> sendAll(List<List<String>> commands) {
+        var bytes = new ByteArrayOutputStream();
+        commands.forEach(command -> bytes.writeBytes(encode(command.toArray(String[]::new))));
         Socket open;
         try {
             open = connect();
@@ -47,7 +55,7 @@ public final class RawRespClient implements AutoCloseable {
             return Optional.of(new Outcome.Fail("connect: " + describe(e)));
         }
         try {
-            open.getOutputStream().write(encode(command));
+            bytes.writeTo(open.getOutputStream());
             return Optional.empty();
         } catch (IOException e) {
             close();

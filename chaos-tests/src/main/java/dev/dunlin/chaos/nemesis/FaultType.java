@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.chaos.nemesis;
+
+import dev.dunlin.chaos.cluster.Capability;
+import java.util.Set;
+import java.util.function.Function;
+
+/// One entry of the catalogue.
+///
+/// @param needs what the target must be able to do
+/// @param description one line for `--list`
+/// @param prepare chooses the victims and reserves them
+public record FaultType(
+        String name,
+        String group,
+        Set<Capability> needs,
+        String description,
+        Function<FaultContext, Fault> prepare) {
+    /// {@return whether it starts several JVMs, so that a plan uses it less often}
+    boolean isCostly() {
+        return needs.contains(Capability.LOCAL_TOOLS);
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.chaos.nemesis;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// Says which faults may overlap, so that they never destroy the last copy of data. Pure. Thread: any.
+///
+/// A scope is a path. Two scopes conflict if one contains the other: all nodes contain a shard, and a shard contains its
+/// present and future members.
+final class Reservations {
+    static final String ALL_NODES = "nodes/";
+    static final String ALL_OPERATIONS = "operations/";
+
+    private final Map<String, String> holders = new HashMap<>();
+
+    static String shard(int shard) {
+        return ALL_NODES + "shard-" + shard + "/";
+    }
+
+    static String node(int shard, String node) {
+        return shard(shard) + node + "/";
+    }
+
+    static String clock(String node) {
+        return "clocks/" + node + "/";
+    }
+
+    static String operation(String id) {
+        return ALL_OPERATIONS + id + "/";
+    }
+
+    /// {@return whether a node with these directives keeps every acknowledged write through a crash}
+    static boolean isDurable(Map<String, String> directives) {
+        return "yes".equalsIgnoreCase(directives.get("appendonly"))
+                && "always".equalsIgnoreCase(directives.get("appendfsync"));
+    }
+
+    /// {@return the holder of a conflicting scope; empty if `holder` has the scope now}
+    synchronized Optional<String> reserve(String scope, String holder) {
+        for (Map.Entry<String, String> held : holders.entrySet()) {
+            if (held.getKey().startsWith(scope) || scope.startsWith(held.getKey())) {
+                return Optional.of(held.getValue());
+            }
+        }
+        holders.put(scope, holder);
+        return Optional.empty();
+    }
+
+    synchronized void release(String scope) {
+        holders.remove(scope);
+    }
+}

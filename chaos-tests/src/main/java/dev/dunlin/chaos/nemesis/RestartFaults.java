@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.chaos.nemesis;
+
+import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.HarnessException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Restarts of a node that has lost files.
+final class RestartFaults {
+    private enum Selection {
+        ALL,
+        DATA;
+
+        boolean contains(Path file) {
+            return this == ALL || !file.toString().startsWith("nodes.conf");
+        }
+    }
+
+    private RestartFaults() {}
+
+    static Fault oldFiles(FaultContext context) {
+        return fromCopy(context, Selection.DATA, "earlier data files, current nodes.conf");
+    }
+
+    static Fault oldDirectory(FaultContext context) {
+        return fromCopy(context, Selection.ALL, "earlier data files and earlier nodes.conf");
+    }
+
+    static Fault noData(FaultContext context) {
+        return context.destructive(
+                context::victim,
+                node ->
+                        restart(
+                                context,
+                                node,
+                                "only nodes.conf",
+                                () -> delete(node.dataDir(), Selection.DATA)));
+    }
+
+    static Fault emptyDirectory(FaultContext context) {
+        Admin admin = context.admin;
+        return context.destructive(
+                context::victim,
+                node -> {
+                    String oldId = admin.require(node).id();
+                    Runnable inject =
+                            () -> {
+                                node.kill();
+                                delete(node.dataDir(), Selection.ALL);
+                                node.start();
+                            };
+                    return new Fault(
+                            "restart",
+                            node.name(),
+                            "a new node id replaces " + oldId,
+                            inject,
+                            () -> {
+                                ProcessFaults.start(context.cluster, List.of(node));
+                                admin.await(
+                                        "shard " + context.shard + " has no primary",
+                                        () -> admin.primaryOf(context.shard).isPresent());
+                                admin.forget(oldId);
+                                admin.join(node, context.shard);
+                                return true;
+                            });
+                });
+    }
+
+    /// The copy ages for the fault's duration. The injection is the kill that follows.
+    private static Fault fromCopy(FaultContext context, Selection files, String detail) {
+        return context.destructive(
+                context::victim,
+                node -> {
+                    Path copy =
+                            context.cluster.target().scratchDir().resolve(node.name() + "-copy");
+                    delete(copy, Selection.ALL);
+                    node.pause();
+                    try {
+                        copy(node.dataDir(), copy, files);
+                    } finally {
+                        node.resume();
+                    }
+                    context.hold();
+                    return restart(
+                            context,
+                            node,
+                            detail,
+                            () -> {
+                                delete(node.dataDir(), files);
+                                copy(copy, node.dataDir(), files);
+                                delete(copy, Selection.ALL);
+                            });
+                });
+    }
+
+    private static Fault restart(
+            FaultContext context, ChaosNode node, String detail, Runnable changeFiles) {
+        context.holdFor(
+                context.random.nextBoolean()
+                        ? 0
+                        : context.random.nextLong(2 * context.nodeTimeoutMs()));
+        Runnable inject =
+                () -> {
+                    node.kill();
+                    changeFiles.run();
+                };
+        return new Fault(
+                "restart",
+                node.name(),
+                detail,
+                inject,
+                ProcessFaults.kill(context.cluster, node).heal());
+    }
+
+    private static void copy(Path from, Path to, Selection files) {
+        try {
+            Files.createDirectories(to);
+            for (Path file : list(from, files)) {
+                try {
+                    Files.copy(
+                            from.resolve(file),
+                            to.resolve(file),
+                            StandardCopyOption.COPY_ATTRIBUTES);
+                } catch (NoSuchFileException ignored) {
+                    // A child process of the paused node has renamed its temporary file.
+                }
+            }
+        } catch (IOException e) {
+            throw new HarnessException("cannot copy " + from + " to " + to + ": " + e, e);
+        }
+    }
+
+    private static void delete(Path dir, Selection files) {
+        try {
+            for (Path file : list(dir, files).reversed()) {
+                Files.deleteIfExists(dir.resolve(file));
+            }
+        } catch (IOException e) {
+            throw new HarnessException("cannot delete the files in " + dir + ": " + e, e);
+        }
+    }
+
+    /// {@return relative paths, each directory before its content}
+    private static List<Path> list(Path dir, Selection files) throws IOException {
+        if (!Files.exists(dir)) {
+            return List.of();
+        }
+        try (Stream<Path> paths = Files.walk(dir)) {
+            return paths.skip(1).map(dir::relativize).filter(files::contains).toList();
+        }
+    }
+}

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.chaos.run;
+
+import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.HarnessException;
+import dev.dunlin.chaos.cluster.NodeLine;
+import dev.dunlin.chaos.cluster.NodeProbe;
+import dev.dunlin.chaos.history.Event;
+import dev.dunlin.chaos.traffic.Answer;
+import dev.dunlin.chaos.traffic.JudgedClient;
+import dev.dunlin.chaos.traffic.Request;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/// Reads and checks what the nodes hold when traffic has ended.
+final class FinalState {
+    private static final int PAGE_ENTRIES = 10_000;
+
+    /// A replica may be a moment behind, and a migration may still be deleting keys.
+    private static final Duration CATCH_UP = Duration.ofSeconds(10);
+
+    private final RunContext run;
+    private final Set<String> tags = new TreeSet<>();
+
+    FinalState(RunContext run) {
+        this.run = run;
+        run.recorder().history().operations().stream()
+                .filter(each -> each.position() != Event.NO_ENTRY)
+                .forEach(each -> tags.add(each.tag()));
+    }
+
+    /// Reads the journal of every slot that was used into the history.
+    void readJournals() {
+        for (String tag : tags) {
+            String key = JudgedClient.journalOf(tag, run.recorder());
+            try (var reader = new FinalReader(run, tag)) {
+                for (int first = 0; ; first += PAGE_ENTRIES) {
+                    var page =
+                            new Request(
+                                    "",
+                                    Event.JOURNAL_READ,
+                                    key,
+                                    Integer.toString(first),
+                                    List.of(
+                                            Request.command(
+                                                    "LRANGE",
+                                                    key,
+                                                    first,
+                                                    first + PAGE_ENTRIES - 1)));
+                    Answer answer = reader.send(page.withoutJournal());
+                    if (!answer.isOk() && first > 0) {
+                        throw new HarnessException("the rest of " + key + " cannot be read");
+                    }
+                    if (answer.value().orElse("").isEmpty()) {
+                        break;
+                    }
+                }
+            }
+        }
+    }
+
+    List<Claim> judge() {
+        return List.of(
+                lasting(
+                        "C21",
+                        "in the end every replica has its primary's data",
+                        this::replicaDifference),
+                lasting(
+                        "C14",
+                        "in the end no slot is open, and no node has keys of another's slot",
+                        this::strayKeys));
+    }
+
+    /// {@return a claim that is broken by the problems that do not go away}
+    private Claim lasting(String id, String promise, Function<NodeProbe, Optional<String>> check) {
+        List<String> problems = new ArrayList<>();
+        for (ChaosNode node : run.cluster().nodes()) {
+            try (NodeProbe probe = run.cluster().probe(node, CATCH_UP)) {
+                if (node.isRunning()
+                        && !Cluster.await(CATCH_UP, () -> check.apply(probe).isEmpty())) {
+                    check.apply(probe)
+                            .ifPresent(problem -> problems.add(node.name() + " " + problem));
+                }
+            }
+        }
+        return Claim.safety(
+                run.plan().server().kind(),
+                id,
+                promise,
+                problems.isEmpty(),
+                problems.isEmpty() ? "held" : problems.size() + " nodes differ",
+                problems);
+    }
+
+    private Optional<String> replicaDifference(NodeProbe replica) {
+        Optional<ChaosNode> primary =
+                run.cluster()
+                        .primaryOf(run.cluster().shardOf(replica.node()))
+                        .filter(node -> !node.equals(replica.node()));
+        if (primary.isEmpty()) {
+            return Optional.empty();
+        }
+        try (NodeProbe probe = run.cluster().probe(primary.get(), CATCH_UP)) {
+            String expected = digest(probe);
+            String actual = digest(replica);
+            return expected.equals(actual)
+                    ? Optional.empty()
+                    : Optional.of(
+                            "has " + actual + "; " + primary.get().name() + " has " + expected);
+        }
+    }
+
+    private static String digest(NodeProbe probe) {
+        String digest =
+                probe.ask("DEBUG", "DIGEST")
+                        .orElseThrow(() ->
+                                new HarnessException(
+                                        probe.node().name() + " does not answer DEBUG DIGEST"));
+        return probe.ask("DBSIZE").orElse("?") + " keys with digest " + digest;
+    }
+
+    private Optional<String> strayKeys(NodeProbe probe) {
+        if (probe.ask("CLUSTER", "NODES").orElse("").contains("[")) {
+            return Optional.of("has an open slot");
+        }
+        return probe.myself()
+                .filter(NodeLine::isPrimary)
+                .flatMap(myself ->
+                        tags.stream()
+                                .map(RunContext::slotOf)
+                                .filter(slot ->
+                                        !myself.owns(slot)
+                                                && !probe.ask(
+                                                                "CLUSTER",
+                                                                "COUNTKEYSINSLOT",
+                                                                Integer.toString(slot))
+                                                        .orElse("0")
+                                                        .equals("0"))
+                                .map(slot -> "has keys of slot " + slot)
+                                .findFirst());
+    }
+}

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.chaos.run;
+
+import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.HarnessException;
+import dev.dunlin.chaos.history.Event;
+import dev.dunlin.chaos.history.History;
+import dev.dunlin.chaos.history.HistoryHeader;
+import dev.dunlin.chaos.history.Recorder;
+import dev.dunlin.chaos.nemesis.Nemesis;
+import dev.dunlin.chaos.traffic.RoleObserver;
+import dev.dunlin.chaos.traffic.StallMeter;
+import dev.dunlin.chaos.traffic.Workers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Carries out one run: get a cluster, start observers and workloads, play the schedule, heal, settle, read everything, judge.
+public final class Runner {
+    /// A workload with fewer acknowledged operations has shown nothing.
+    private static final int ACKNOWLEDGED_MIN = 10;
+
+    private Runner() {}
+
+    /// Carries out a run. Failures during the experiment do not throw; they give the verdict HARNESS.
+    public static RunResult run(RunPlan plan, Clusters clusters) {
+        long startNs = System.nanoTime();
+        try {
+            Files.createDirectories(plan.dir());
+            Clusters.Lease lease = clusters.take(plan);
+            boolean reusable = false;
+            try {
+                RunResult result = perform(plan, lease.cluster(plan), startNs);
+                reusable =
+                        result.claims().stream()
+                                .allMatch(claim ->
+                                        claim.verdict() == Verdict.PASS
+                                                || claim.verdict() == Verdict.HARNESS);
+                return result;
+            } finally {
+                try {
+                    for (ChaosNode node : lease.target().nodes()) {
+                        Files.writeString(plan.dir().resolve(node.name() + ".log"), node.log());
+                    }
+                } finally {
+                    clusters.giveBack(plan, lease, reusable);
+                }
+            }
+        } catch (HarnessException | IOException e) {
+            return new RunResult(
+                    plan, List.of(), Map.of(), null, String.valueOf(e.getMessage()), ms(startNs));
+        }
+    }
+
+    private static RunResult perform(RunPlan plan, Cluster cluster, long startNs)
+            throws IOException {
+        Map<String, String> directives = plan.settings().directives();
+        boolean syncsAlways =
+                "yes".equals(directives.get("appendonly"))
+                        && "always".equals(directives.get("appendfsync"));
+        var header =
+                new HistoryHeader(
+                        plan.seed(),
+                        plan.experiment().name(),
+                        plan.server().label(),
+                        plan.target(),
+                        plan.settings().nodeTimeoutMs(),
+                        System.currentTimeMillis(),
+                        syncsAlways);
+        var stalls = new StallMeter();
+        List<Claim> finalClaims = new ArrayList<>();
+        Optional<String> unsettled;
+        History history;
+        try (var recorder = new Recorder(plan.dir().resolve("history.jsonl"), header);
+                var observers = new Workers();
+                var traffic = new Workers()) {
+            observers.start("stalls", stalls);
+            if (plan.settings().options().clustered()) {
+                observers.start(
+                        "roles",
+                        Workers.forEach(
+                                cluster::nodes, node -> new RoleObserver(cluster, node, recorder)));
+            }
+            var run =
+                    new RunContext(
+                            plan,
+                            cluster,
+                            new Nemesis(cluster, recorder),
+                            recorder,
+                            traffic,
+                            new SplittableRandom(plan.seed()),
+                            ConcurrentHashMap.newKeySet());
+            play(run);
+            unsettled = cluster.awaitConverged(run.settleLimit());
+            recorder.record(
+                    Event.OBSERVER,
+                    Event.Kind.INFO,
+                    Event.FINAL_READS,
+                    "all",
+                    null,
+                    "-",
+                    unsettled.orElse(null));
+            plan.experiment().workloads().forEach(workload -> workload.readBack(run));
+            var state = new FinalState(run);
+            state.readJournals();
+            if (plan.settings().options().clustered() && unsettled.isEmpty()) {
+                finalClaims.addAll(state.judge());
+            }
+            observers.stopAll();
+            history = recorder.history();
+        }
+        var judge = new HistoryJudge(history, plan.server().kind());
+        judge.askPorcupine(plan.dir());
+        var evidence = new Evidence(plan, history, judge.lost(), judge.measures(), unsettled);
+        evidence.measures().put(Measure.STALL_MS, stalls.worstMs());
+        evidence.measures().put(Measure.LOAD, StallMeter.loadPerProcessor());
+        List<Claim> claims = new ArrayList<>(plan.experiment().schedule().judge(evidence));
+        plan.experiment().workloads().forEach(workload -> claims.addAll(workload.judge(evidence)));
+        claims.addAll(judge.claims());
+        claims.addAll(finalClaims);
+        claims.add(
+                Claim.liveness(
+                        "C22",
+                        "after the heal the cluster settles without help",
+                        unsettled.isEmpty(),
+                        unsettled.orElse("settled")));
+        claims.add(trafficFlowed(plan.experiment().workloads(), history));
+        return new RunResult(
+                plan, List.copyOf(claims), evidence.measures(), evidence, null, ms(startNs));
+    }
+
+    private static void play(RunContext run) {
+        // Both groups need an address before a partition can name them.
+        run.cluster().target().clientAddress(RunContext.GROUP_A);
+        run.cluster().target().clientAddress(RunContext.GROUP_B);
+        run.plan().experiment().workloads().forEach(workload -> workload.start(run));
+        try {
+            run.plan().experiment().schedule().play(run);
+        } finally {
+            run.nemesis().healAll();
+        }
+        run.traffic().stopAll();
+    }
+
+    static Claim trafficFlowed(List<Workload> workloads, History history) {
+        List<String> idle =
+                workloads.stream()
+                        .filter(workload -> workload.acknowledged(history) < ACKNOWLEDGED_MIN)
+                        .map(Workload::name)
+                        .toList();
+        return Claim.guard(
+                "traffic flowed",
+                !workloads.isEmpty() && idle.isEmpty(),
+                idle.isEmpty()
+                        ? "in " + workloads.size() + " workloads"
+                        : "not in " + String.join(", ", idle),
+                List.of());
+    }
+
+    private static long ms(long startNs) {
+        return (System.nanoTime() - startNs) / 1_000_000;
+    }
+}

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.chaos.run;
+
+import dev.dunlin.chaos.history.History;
+import java.util.List;
+
+/// Clients that use the cluster during a run. Every operation that they record is judged by [HistoryJudge].
+public interface Workload {
+    /// {@return its name, on the command line and in the history}
+    String name();
+
+    /// Starts its clients on [RunContext#traffic].
+    void start(RunContext run);
+
+    /// Reads all its data, after the faults were healed and the clients were stopped.
+    default void readBack(RunContext run) {}
+
+    /// {@return the claims that do not follow from the history alone}
+    default List<Claim> judge(Evidence evidence) {
+        return List.of();
+    }
+
+    /// {@return how many of its operations were acknowledged before the final reads}
+    default long acknowledged(History history) {
+        long endNs = history.trafficEndNs();
+        return history.operations().stream()
+                .filter(each ->
+                        each.ok() && each.invokeNs() < endNs && each.workload().equals(name()))
+                .count();
+    }
+}

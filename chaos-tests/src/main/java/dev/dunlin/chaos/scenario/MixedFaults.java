@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.chaos.scenario;
+
+import dev.dunlin.chaos.nemesis.FaultPlayer;
+import dev.dunlin.chaos.nemesis.ScheduledFault;
+import dev.dunlin.chaos.run.Claim;
+import dev.dunlin.chaos.run.Evidence;
+import dev.dunlin.chaos.run.RunContext;
+import dev.dunlin.chaos.run.Schedule;
+import java.time.Duration;
+import java.util.List;
+
+/// Plays faults that overlap, at the times that a list says.
+public final class MixedFaults implements Schedule {
+    private final List<ScheduledFault> faults;
+    private final Duration length;
+    private final List<String> tags;
+    private List<String> unhealed = List.of();
+
+    /// @param tags of the slots that have traffic; only those are migrated
+    public MixedFaults(List<ScheduledFault> faults, Duration length, List<String> tags) {
+        this.faults = faults;
+        this.length = length;
+        this.tags = tags;
+    }
+
+    @Override
+    public void play(RunContext run) {
+        unhealed =
+                FaultPlayer.play(
+                        run.cluster(),
+                        run.nemesis(),
+                        faults,
+                        tags.stream().map(RunContext::slotOf).toList(),
+                        length);
+    }
+
+    @Override
+    public List<Claim> judge(Evidence evidence) {
+        return List.of(
+                Claim.liveness(
+                        "C22",
+                        "every fault can be healed",
+                        unhealed.isEmpty(),
+                        unhealed.isEmpty() ? "all were" : String.join("; ", unhealed)));
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.chaos.traffic;
+
+import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.NodeLine;
+import dev.dunlin.chaos.cluster.NodeProbe;
+import dev.dunlin.chaos.history.Event;
+import dev.dunlin.chaos.history.Recorder;
+import java.util.function.BooleanSupplier;
+
+/// Notes in the history when a node's own view of its role or epoch changes, when it does not answer, and when it ends by itself.
+public final class RoleObserver implements Workers.Body {
+    private static final double PER_SECOND = 20;
+
+    private final Cluster cluster;
+    private final ChaosNode node;
+    private final Recorder recorder;
+    private final String shard;
+
+    public RoleObserver(Cluster cluster, ChaosNode node, Recorder recorder) {
+        this.cluster = cluster;
+        this.node = node;
+        this.recorder = recorder;
+        shard = Integer.toString(cluster.shardOf(node));
+    }
+
+    @Override
+    public void run(BooleanSupplier stopped) {
+        var pace = new Pace(PER_SECOND);
+        String last = "";
+        boolean exited = false;
+        try (NodeProbe probe = cluster.probe(node)) {
+            for (boolean more = true; more; pace.await()) {
+                // The last poll begins after the stop, so the history ends with the final roles.
+                more = !stopped.getAsBoolean() && cluster.nodes().contains(node);
+                String role = probe.myself().map(RoleObserver::describe).orElse(Event.SILENT);
+                if (!role.equals(last)) {
+                    last = role;
+                    exited = false;
+                    record(Event.ROLE, role);
+                }
+                if (!exited
+                        && role.equals(Event.SILENT)
+                        && node.isExpectedToRun()
+                        && !node.isRunning()
+                        && node.isExpectedToRun()
+                        && !node.isRunning()) {
+                    exited = true;
+                    record(Event.EXIT, "");
+                }
+            }
+        }
+    }
+
+    private void record(String function, String value) {
+        recorder.record(Event.OBSERVER, Event.Kind.INFO, function, node.name(), value, "-", shard);
+    }
+
+    private static String describe(NodeLine myself) {
+        return (myself.leads() ? "primary" : myself.isPrimary() ? "empty" : "replica")
+                + ":"
+                + myself.configEpoch();
+    }
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.chaos.nemesis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class RandomFaultsTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    private final List<ScheduledFault> plan = RandomFaults.plan(FaultTypes.ALL, HOUR, 1000, 1);
+
+    @Test
+    void givenASeed_whenPlannedAgain_thenOnlyThatSeedGivesTheSameSchedule() {
+        assertThat(plan)
+                .isEqualTo(RandomFaults.plan(FaultTypes.ALL, HOUR, 1000, 1))
+                .isNotEqualTo(RandomFaults.plan(FaultTypes.ALL, HOUR, 1000, 2));
+    }
+
+    @Test
+    void givenAllTypes_whenPlanned_thenEveryGroupAndThenEveryTypeComesBeforeARepeat() {
+        assertThat(plan.subList(0, 8)).extracting(RandomFaultsTest::group).doesNotHaveDuplicates();
+        assertThat(plan.subList(0, FaultTypes.ALL.size()))
+                .extracting(ScheduledFault::name)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void givenALongRun_whenPlanned_thenGroupsAreEquallyFrequentAndTheCostlyFaultIsRare() {
+        assertThat(
+                        plan.stream()
+                                .collect(
+                                        Collectors.groupingBy(
+                                                RandomFaultsTest::group, Collectors.counting()))
+                                .values())
+                .allMatch(count -> Math.abs(count - plan.size() / 8) < 10);
+        assertThat(count("kill-control-plane")).isBetween(1L, count("failover") / 2);
+    }
+
+    @Test
+    void givenALongRun_whenPlanned_thenTimesFollowTheNodeTimeoutAndFaultsOverlap() {
+        assertThat(HOUR.toMillis() / plan.size()).isBetween(2300L, 2700L);
+        assertThat(plan).allMatch(fault -> fault.durationMs() >= 300 && fault.durationMs() <= 5000);
+        assertThat(
+                        IntStream.range(1, plan.size())
+                                .filter(i -> plan.get(i).atMs() < plan.get(i - 1).endMs())
+                                .count())
+                .isGreaterThan(plan.size() / 4);
+    }
+
+    @Test
+    void givenALongNodeTimeout_whenPlanned_thenFaultsAreShortAndTheEndIsQuiet() {
+        for (int seed = 0; seed < 50; seed++) {
+            assertThat(
+                            RandomFaults.plan(
+                                    FaultTypes.named("kill-control-plane"),
+                                    Duration.ofSeconds(30),
+                                    60_000,
+                                    seed))
+                    .hasSizeGreaterThan(2)
+                    .allMatch(fault ->
+                            fault.durationMs() <= 8000
+                                    && fault.atMs() <= 27_000
+                                    && fault.endMs() <= 30_000);
+        }
+    }
+
+    private long count(String name) {
+        return plan.stream().filter(fault -> fault.name().equals(name)).count();
+    }
+
+    private static String group(ScheduledFault fault) {
+        return FaultTypes.single(fault.name()).group();
+    }
+}

@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.chaos.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.dunlin.chaos.cluster.ServerKind;
+import dev.dunlin.chaos.external.Porcupine;
+import dev.dunlin.chaos.history.Event;
+import dev.dunlin.chaos.history.MadeUpHistory;
+import dev.dunlin.chaos.workload.Workloads;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Each workload's checker accepts a good history and rejects bad ones, and Porcupine says the same.
+class WorkloadJudgingTest {
+    /// Operations are `function argument = result`. The last one has a good result, and then bad ones after `!`.
+    private static final List<String> CASES =
+            List.of(
+                    "register: write 1 = OK; write 2 = OK; read = 2 ! 1 ! nil ! 3",
+                    "register: write 1 = OK; cas 1 2 = 1; cas 1 3 = 0 ! 1",
+                    "list-append: txn a0:1 a1:2 = 1|1; txn r0 r1 = 1|2 ! 1| ! |2 ! 1,1|2",
+                    "list-append: txn a0:1 = 1; txn a0:2 r0 = 2|1,2 ! 1|2 ! 2|2,1",
+                    "set: add 1 = 1; add 2 = 1; remove 1 = 1; read = 2 ! 1,2 !  ",
+                    "counter: add 2 = 2; add 3 = 5; read = 5 ! 3 ! 8",
+                    "queue: push 1 = 1; push 2 = 2; take = 1; take = 2 ! 1 ! nil",
+                    "queue: push 1 = 1; push 2 = 2; take = 1; take = 2; done 1 = 1; read = |2 ! | ! |1,2 ! 2|",
+                    "stream: add a = 1-0; add b = 1-1; take = 1-0=a; take = 1-1=b ! 1-0=a ! nil",
+                    "stream: add a = 1-0; add b = 1-1; take = 1-0=a; take = 1-1=b; ack 1-0 = 1; claim = 1-1 ! 1-0,1-1 !  ",
+                    "lock: acquire 7 = 1; acquire 8 = 0 ! 2",
+                    "lock: acquire 7 = 1; expire = 1; acquire 8 = 2 ! 1 ! 0",
+                    "lock: acquire 7 = 1; expire = 1; acquire 8 = 2; write 2 8 = 1; release 7 = 0; write 1 7 = 0 ! 1",
+                    "bank-lua: transfer 0 1 60 = 1; read = 40,160,100,100 ! 40,100,100,100 ! 100,100,100,100",
+                    "bank-lua: transfer 0 1 60 = 1; transfer 0 2 60 = 0 ! 1",
+                    "bank-multi: transfer 0 1 60 100 100 = 1; transfer 0 2 10 100 100 = 0 ! 1",
+                    "stock: "
+                            + IntStream.range(0, 20)
+                                    .mapToObj(order -> "buy " + order + " = " + (19 - order) + "; ")
+                                    .collect(Collectors.joining())
+                            + "buy 99 = -1 ! 0",
+                    "stock: buy 1 = 19; buy 2 = 18; cancel 1 = 1; read = 19|2 ! 18|2 ! 19|1,2",
+                    "payment: pay 1 10 = 10; pay 2 5 = 15; pay 1 10 = 10 ! 25 ! 15",
+                    "expiry: set 1 = OK; read = x; read = nil; read = nil ! x",
+                    "replica-reads: push 1 = 1; push 2 = 2; read = 1,2 ! 2,1 ! 1");
+
+    @TempDir Path dir;
+
+    static List<String> cases() {
+        return CASES;
+    }
+
+    @ParameterizedTest
+    @MethodSource("cases")
+    void givenAGoodAndSomeBadResults_whenJudged_thenBothCheckersRejectExactlyTheBadOnes(String text)
+            throws IOException {
+        assumeTrue(Porcupine.obstacle().isEmpty(), () -> Porcupine.obstacle().orElse(""));
+        String workload = text.substring(0, text.indexOf(':'));
+        String[] versions = text.substring(workload.length() + 1).split("!", -1);
+        for (int version = 0; version < versions.length; version++) {
+            MadeUpHistory run = MadeUpHistory.ofCluster().healed();
+            String good = versions[0];
+            for (String line :
+                    (version == 0
+                                    ? good
+                                    : good.substring(0, good.lastIndexOf(" = ") + 3)
+                                            + versions[version])
+                            .split(";", -1)) {
+                String[] sides = line.split(" = ", 2);
+                String[] call = (sides[0].strip() + " ").split(" ", 2);
+                run.kept(
+                        "n1",
+                        workload,
+                        call[0],
+                        "{a}k",
+                        call[1].strip(),
+                        sides[1].strip().equals("nil") ? null : sides[1].strip());
+            }
+
+            var judge = new HistoryJudge(run.end(), ServerKind.DUNLIN);
+            judge.askPorcupine(dir);
+
+            assertThat(
+                            judge.claims().stream()
+                                    .filter(claim -> claim.verdict() != Verdict.PASS)
+                                    .map(Claim::id))
+                    .as("version %d", version)
+                    .isEqualTo(version == 0 ? List.of() : List.of(workload, "porcupine"));
+        }
+    }
+
+    @Test
+    void givenTheCases_whenCounted_thenEveryWorkloadHasOne() {
+        assertThat(Workloads.ALL)
+                .allMatch(type ->
+                        CASES.stream().anyMatch(text -> text.startsWith(type.name() + ":")));
+    }
+
+    @Test
+    void givenTheCheckersDisagree_whenJudged_thenTheRunDoesNotPass() {
+        var none = new Porcupine.Result(1, Set.of(), Set.of());
+
+        assertThat(HistoryJudge.agreement(ServerKind.DUNLIN, Set.of(), none))
+                .extracting(Claim::verdict)
+                .containsOnly(Verdict.PASS);
+        assertThat(HistoryJudge.agreement(ServerKind.DUNLIN, Set.of("k"), none))
+                .extracting(Claim::verdict)
+                .contains(Verdict.HARNESS);
+        assertThat(
+                        HistoryJudge.agreement(
+                                ServerKind.DUNLIN,
+                                Set.of(),
+                                new Porcupine.Result(1, Set.of("k"), Set.of())))
+                .extracting(Claim::verdict)
+                .contains(Verdict.SAFETY, Verdict.HARNESS);
+        assertThat(
+                        HistoryJudge.agreement(
+                                ServerKind.DUNLIN,
+                                Set.of(),
+                                new Porcupine.Result(1, Set.of(), Set.of("k"))))
+                .extracting(Claim::verdict)
+                .contains(Verdict.HARNESS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, x, true", "100, , false", "400, , true", "400, x, false"})
+    void givenATtlOf200Ms_whenTheKeyIsRead_thenItMustBeOnTimeUnlessAClockJumped(
+            int afterMs, @Nullable String value, boolean passes) {
+        MadeUpHistory steady =
+                MadeUpHistory.ofCluster()
+                        .kept("n1", "expiry", "set", "{a}k", "200", "OK")
+                        .pass(afterMs)
+                        .healed()
+                        .kept("n1", "expiry", "read", "{a}k", "", value);
+        MadeUpHistory jumped =
+                MadeUpHistory.ofCluster()
+                        .kept("n1", "expiry", "set", "{a}k", "200", "OK")
+                        .fault("clock-jump", "n1")
+                        .pass(afterMs)
+                        .healed()
+                        .kept("n1", "expiry", "read", "{a}k", "", value);
+
+        assertThat(LossJudgingTest.failures(steady).isEmpty()).isEqualTo(passes);
+        assertThat(LossJudgingTest.failures(jumped)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "1; 1,2; ",
+                "1,2,3; 1,2; ",
+                "1; 2; not a prefix",
+                "1,2; 1; had seen 2 elements",
+                "1; 1,2,9; was not appended",
+                "1; 1,2,4; was not appended"
+            })
+    void givenTwoReadsOfAReplica_whenJudged_thenEachMustBeAPrefixThatOnlyGrows(
+            String first, String second, @Nullable String problem) {
+        String workload = "replica-reads";
+        MadeUpHistory run =
+                MadeUpHistory.ofCluster()
+                        .kept("n1", workload, "push", "{a}k", "1", "1")
+                        .kept("n1", workload, "push", "{a}k", "2", "2")
+                        .lost("n1", workload, "push", "{a}k", "3", "3");
+        run.operation(
+                "n1", workload, "push", "{a}k", "4", Event.Kind.FAIL, null, Event.ENTRY_REFUSED);
+        run.operation(
+                        "n4",
+                        workload,
+                        Event.REPLICA_READ,
+                        "{a}k",
+                        "",
+                        Event.Kind.OK,
+                        first,
+                        Event.NO_ENTRY)
+                .sameProcess();
+        run.operation(
+                "n4",
+                workload,
+                Event.REPLICA_READ,
+                "{a}k",
+                "",
+                Event.Kind.OK,
+                second,
+                Event.NO_ENTRY);
+        run.failover().healed().kept("n4", workload, "read", "{a}k", "", "1,2");
+
+        assertThat(LossJudgingTest.failures(run))
+                .hasSize(problem == null ? 0 : 1)
+                .allMatch(text -> text.contains(String.valueOf(problem)));
+    }
+}
