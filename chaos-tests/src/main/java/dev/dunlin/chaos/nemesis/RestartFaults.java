@@ -4,6 +4,7 @@ package dev.dunlin.chaos.nemesis;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.HarnessException;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -53,6 +54,7 @@ final class RestartFaults {
                             () -> {
                                 node.kill();
                                 delete(node.dataDir(), Selection.ALL);
+                                sync(node.dataDir());
                                 node.start();
                             };
                     return new Fault(
@@ -109,6 +111,7 @@ final class RestartFaults {
                 () -> {
                     node.kill();
                     changeFiles.run();
+                    sync(node.dataDir());
                 };
         return new Fault(
                 "restart",
@@ -143,6 +146,19 @@ final class RestartFaults {
             }
         } catch (IOException e) {
             throw new HarnessException("cannot delete the files in " + dir + ": " + e, e);
+        }
+    }
+
+    /// Without this, a later power cut would undo the harness's changes, and the server would be blamed.
+    private static void sync(Path dir) {
+        try (Stream<Path> paths = Files.walk(dir)) {
+            for (Path path : paths.toList()) {
+                try (FileChannel channel = FileChannel.open(path)) {
+                    channel.force(true);
+                }
+            }
+        } catch (IOException e) {
+            throw new HarnessException("cannot sync the files in " + dir + ": " + e, e);
         }
     }
 
