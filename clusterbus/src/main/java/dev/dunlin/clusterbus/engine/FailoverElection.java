@@ -56,6 +56,7 @@ final class FailoverElection {
     private final Heartbeats heartbeats;
     private final ManualFailover manualFailover;
     private final Roles roles;
+    private final CatchUp catchUp = new CatchUp();
 
     private Phase phase = Phase.IDLE;
 
@@ -120,6 +121,7 @@ final class FailoverElection {
         }
         askSiblings(primary);
         watchReturn(primary);
+        catchUp.observe(core.status, primary, core.config.nodeTimeoutMs());
         boolean manualNow = manualFailover.mayStart();
         if (!mayFailOver(primary, manualNow) || (phase != Phase.IDLE && manual != manualNow)) {
             reset();
@@ -209,8 +211,7 @@ final class FailoverElection {
         if (factor == 0) {
             return true;
         }
-        if (status.link() == HostStatus.Link.NEVER_SYNCED
-                || !primary.id().equals(status.primary())) {
+        if (catchUp.isBehind() || !primary.id().equals(status.primary())) {
             return false;
         }
         long ageMs = core.nowMs - status.sinceMs();

@@ -267,6 +267,34 @@ class FailoverElectionTest {
         assertThat(requested()).isFalse();
     }
 
+    /// The link is up as soon as a partial sync begins, long before the missing writes have arrived.
+    @ParameterizedTest
+    @CsvSource({"4999, UP, false", "4999, DOWN, false", "5000, UP, true", "5000, DOWN, true"})
+    void
+            givenARestartedReplica_whenThePrimaryFailsDuringItsPartialSync_thenItAsksOnlyIfItHasCaughtUp(
+                    long reached, HostStatus.Link afterwards, boolean asks) {
+        report(HostStatus.Link.NEVER_SYNCED);
+        harness.peer(2).offset = 5000;
+        harness.pings(2);
+        report(100, HostStatus.Link.UP);
+        harness.peer(2).offset = 6000;
+        harness.pings(2);
+        report(reached, HostStatus.Link.UP);
+        report(reached, afterwards);
+
+        primaryFails();
+        harness.runFor(4000);
+
+        assertThat(requested()).isEqualTo(asks);
+    }
+
+    private void report(long offset, HostStatus.Link link) {
+        harness.step(
+                new Event.HostReported(
+                        new HostStatus(offset, EngineHarness.id(2), link, harness.nowMs),
+                        harness.nowMs));
+    }
+
     /// An operator may accept data of any age, but a data set that is only half there is of no use to anybody.
     @Test
     void
