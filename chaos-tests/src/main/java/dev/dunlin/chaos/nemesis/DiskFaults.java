@@ -11,6 +11,8 @@ import java.util.List;
 public final class DiskFaults {
     private static final Duration RECOVERY = Duration.ofSeconds(30);
 
+    private static final Duration ENDING = Duration.ofSeconds(3);
+
     private DiskFaults() {}
 
     /// Kills the nodes and drops what they have not synced. The heal mounts the disks again and starts the nodes.
@@ -45,6 +47,8 @@ public final class DiskFaults {
                         Cluster.await(
                                 RECOVERY, () -> !node.isRunning() || probe.ask("PING").isPresent());
                     }
+                    // A node ends when it cannot write nodes.conf, and may answer a moment longer.
+                    Cluster.await(ENDING, () -> !node.isRunning());
                     boolean effective =
                             !node.isRunning() || node.log().indexOf("No space left", logged) >= 0;
                     ProcessFaults.start(cluster, List.of(node));
