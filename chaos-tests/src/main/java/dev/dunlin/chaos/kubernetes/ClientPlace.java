@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.kubernetes;
 
+import dev.dunlin.chaos.cluster.Shell;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /// A place where clients can run, with access to the cluster's network and its host names.
 interface ClientPlace {
@@ -57,7 +59,7 @@ interface ClientPlace {
         @Override
         public void open() {
             if (!library.toFile().isDirectory()) {
-                Programs.run(INSTALLING, installWords(library.toString()));
+                Shell.run(INSTALLING, Map.of(), installWords(library.toString()));
             }
         }
 

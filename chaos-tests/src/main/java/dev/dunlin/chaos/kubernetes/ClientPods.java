@@ -4,6 +4,7 @@ package dev.dunlin.chaos.kubernetes;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.dunlin.chaos.cluster.HarnessException;
+import dev.dunlin.chaos.cluster.Shell;
 import dev.dunlin.chaos.lettuce.Idle;
 import dev.dunlin.chaos.lettuce.LettuceFiller;
 import dev.dunlin.chaos.lettuce.LettuceWriter;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
@@ -66,7 +68,7 @@ final class ClientPods implements ClientPlace {
                 "wait", "--for=condition=Ready", "--timeout=50s", "pod", JAVA_POD, PYTHON_POD);
         List<String> install = exec(PYTHON_POD);
         install.addAll(ClientPlace.installWords(LIBRARY));
-        Programs.run(INSTALLING, install);
+        Shell.run(INSTALLING, Map.of(), install);
     }
 
     private void start(String name, String image, List<String> command) {

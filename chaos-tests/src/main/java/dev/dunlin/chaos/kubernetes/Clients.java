@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.kubernetes;
 
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.lettuce.LettuceWriter;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 
 /// The clients of a trial, which write from its beginning to its end.
 ///
@@ -21,7 +21,8 @@ final class Clients implements AutoCloseable {
     /// Number of keys of each client. They are written in turn, so that each is written again after some seconds.
     static final int KEYS = 600;
 
-    private static final Duration POLL = Duration.ofMillis(100);
+    /// How often a trial looks at what it waits for.
+    static final Duration POLL = Duration.ofMillis(100);
 
     private final List<ClientProgram> all;
 
@@ -119,7 +120,7 @@ final class Clients implements AutoCloseable {
     /// @return the clients that have not
     List<ClientProgram> awaitRound(Duration limit) {
         List<Long> before = all.stream().map(client -> client.view().writes()).toList();
-        await(limit, () -> silent(before).isEmpty());
+        Cluster.await(limit, POLL, () -> silent(before).isEmpty());
         return silent(before);
     }
 
@@ -141,34 +142,12 @@ final class Clients implements AutoCloseable {
     /// @return the clients that did not read all
     List<ClientProgram> readAll(Duration limit) {
         all.forEach(ClientProgram::read);
-        await(limit, () -> all.stream().allMatch(Clients::hasRead));
+        Cluster.await(limit, POLL, () -> all.stream().allMatch(Clients::hasRead));
         return all.stream().filter(client -> !hasRead(client)).toList();
     }
 
     private static boolean hasRead(ClientProgram client) {
         return client.view().reads() >= KEYS;
-    }
-
-    /// {@return whether the condition came true in time}
-    static boolean await(Duration limit, BooleanSupplier condition) {
-        long deadlineNs = System.nanoTime() + limit.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadlineNs) {
-                return false;
-            }
-            pause(POLL);
-        }
-        return true;
-    }
-
-    /// Waits. An interrupt ends the trial with a `HarnessException`.
-    static void pause(Duration time) {
-        try {
-            Thread.sleep(time);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new HarnessException("interrupted", e);
-        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.kubernetes;
 
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.traffic.Workers;
 import java.time.Duration;
 import java.util.SplittableRandom;
@@ -31,7 +32,7 @@ final class ControlPlaneKiller implements AutoCloseable {
                 if (stopped.getAsBoolean()) {
                     return;
                 }
-                Clients.pause(LOOK);
+                Cluster.pass(LOOK);
             }
             trial.tell("the control plane is killed");
             trial.namespace()

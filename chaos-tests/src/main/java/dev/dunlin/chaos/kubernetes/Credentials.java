@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.kubernetes;
 
+import dev.dunlin.chaos.cluster.Shell;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 
 /// One generation of everything that can be renewed.
@@ -60,7 +62,7 @@ record Credentials(
                 options.length == 0
                         ? List.of("-addext", "keyUsage=keyCertSign")
                         : List.of(options));
-        Programs.run(Programs.SHORT, words);
+        Shell.run(Namespace.SHORT, Map.of(), words);
     }
 
     private static String random() {

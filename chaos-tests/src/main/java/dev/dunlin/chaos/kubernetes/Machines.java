@@ -2,8 +2,10 @@
 package dev.dunlin.chaos.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.dunlin.chaos.cluster.Shell;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -14,8 +16,9 @@ final class Machines {
     static Optional<String> toSpare(Trial trial) {
         JsonNode pods =
                 Namespace.json(
-                        Programs.run(
-                                Programs.SHORT,
+                        Shell.run(
+                                Namespace.SHORT,
+                                Map.of(),
                                 List.of(
                                         "kubectl",
                                         "get",

@@ -5,14 +5,18 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.dunlin.chaos.cluster.HarnessException;
+import dev.dunlin.chaos.cluster.Shell;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A namespace that the trial creates and removes, with one release of the chart in it. Uses kubectl and helm.
+/// A namespace that a trial or a target creates and removes, with at most one release of the chart in it. Uses kubectl and helm.
 final class Namespace implements AutoCloseable {
+    /// Enough for commands that do not wait for the cluster to change.
+    static final Duration SHORT = Duration.ofSeconds(60);
+
     private static final Duration REMOVAL = Duration.ofMinutes(3);
     private static final JsonMapper MAPPER = new JsonMapper();
 
@@ -26,7 +30,7 @@ final class Namespace implements AutoCloseable {
 
     /// Creates the namespace. Fails when it exists already, because it then belongs to somebody else.
     static Namespace create(String name, String release) {
-        Programs.run(Programs.SHORT, List.of("kubectl", "create", "namespace", name));
+        Shell.run(SHORT, Map.of(), List.of("kubectl", "create", "namespace", name));
         return new Namespace(name, release);
     }
 
@@ -39,14 +43,15 @@ final class Namespace implements AutoCloseable {
         List<String> words =
                 new ArrayList<>(List.of("helm", verb, release, chart, "--namespace", name));
         words.addAll(options);
-        Programs.run(Programs.SHORT, words);
+        Shell.run(SHORT, Map.of(), words);
     }
 
     /// {@return all values of the release, the chart's own included}
     JsonNode values() {
         return json(
-                Programs.run(
-                        Programs.SHORT,
+                Shell.run(
+                        SHORT,
+                        Map.of(),
                         List.of(
                                 "helm",
                                 "get",
@@ -61,12 +66,17 @@ final class Namespace implements AutoCloseable {
 
     /// Runs kubectl in this namespace; it must succeed.
     String kubectl(String... arguments) {
-        return Programs.run(Programs.SHORT, command(arguments));
+        return Shell.run(SHORT, Map.of(), command(arguments));
+    }
+
+    /// Creates the objects of a manifest.
+    void create(String manifest) {
+        Shell.runWithInput(manifest, command("create", "-f", "-").toArray(String[]::new));
     }
 
     /// Runs kubectl in this namespace; empty when it fails.
     Optional<String> tryKubectl(String... arguments) {
-        var result = Programs.attempt(Programs.SHORT, Map.of(), command(arguments));
+        var result = Shell.attempt(SHORT, Map.of(), command(arguments));
         return Optional.of(result.output()).filter(_ -> result.succeeded());
     }
 
@@ -107,7 +117,9 @@ final class Namespace implements AutoCloseable {
     /// Removes the namespace with all that is in it, volumes included.
     @Override
     public void close() {
-        Programs.run(
-                REMOVAL, List.of("kubectl", "delete", "namespace", name, "--ignore-not-found"));
+        Shell.run(
+                REMOVAL,
+                Map.of(),
+                List.of("kubectl", "delete", "namespace", name, "--ignore-not-found"));
     }
 }

@@ -3,6 +3,7 @@ package dev.dunlin.chaos.kubernetes;
 
 import dev.dunlin.chaos.client.Outcome;
 import dev.dunlin.chaos.client.RawRespClient;
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.HarnessException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -90,7 +91,7 @@ final class NodeView implements AutoCloseable {
                     client = opened;
                     return;
                 }
-                Clients.pause(Duration.ofMillis(50));
+                Cluster.pass(Duration.ofMillis(50));
             }
         } catch (IOException e) {
             throw new HarnessException("cannot run kubectl port-forward", e);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.kubernetes;
 
+import dev.dunlin.chaos.cluster.Shell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ record RedisCli(List<String> prefix, String namespace, LoginFiles login) {
         words.addAll(List.of("-h", pod + "." + namespace + ".svc.cluster.local"));
         words.addAll(options);
         words.addAll(List.of(command));
-        var result = Programs.attempt(Programs.SHORT, Map.of("REDISCLI_AUTH", password), words);
+        var result = Shell.attempt(Namespace.SHORT, Map.of("REDISCLI_AUTH", password), words);
         return Optional.of(result.output().strip()).filter(_ -> result.succeeded());
     }
 }

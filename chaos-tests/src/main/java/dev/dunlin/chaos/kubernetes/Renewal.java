@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.kubernetes;
 
+import dev.dunlin.chaos.cluster.Cluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,8 +58,9 @@ final class Renewal {
         secrets.publish(valid);
         List<String> waiting = new ArrayList<>(nodes);
         boolean everywhere =
-                Clients.await(
+                Cluster.await(
                         trial.settings().deadline(),
+                        Clients.POLL,
                         () -> {
                             for (String node : nodes) {
                                 require(
@@ -69,7 +71,7 @@ final class Renewal {
                             while (!waiting.isEmpty() && hasArrived.test(waiting.getFirst())) {
                                 waiting.removeFirst();
                             }
-                            Clients.pause(POLL);
+                            Cluster.pass(POLL);
                             return waiting.isEmpty();
                         });
         require(everywhere, "the Secret has not reached " + waiting);

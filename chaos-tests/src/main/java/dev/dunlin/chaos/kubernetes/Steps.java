@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.kubernetes;
 
+import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.HarnessException;
+import dev.dunlin.chaos.cluster.Shell;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,8 +72,9 @@ final class Steps {
     private static Bar install(Trial trial) {
         trial.install();
         boolean written =
-                Clients.await(
+                Cluster.await(
                         trial.settings().deadline(),
+                        Clients.POLL,
                         () ->
                                 trial.clients().all().stream()
                                         .allMatch(client -> client.view().hasWritten()));
@@ -129,8 +134,9 @@ final class Steps {
         trial.harm(
                 () -> {
                     trial.tell("kubectl drain " + machine);
-                    Programs.run(
+                    Shell.run(
                             trial.settings().deadline(),
+                            Map.of(),
                             List.of(
                                     "kubectl",
                                     "drain",
@@ -140,7 +146,7 @@ final class Steps {
                 },
                 () -> {
                     trial.tell("kubectl uncordon " + machine);
-                    Programs.run(Programs.SHORT, List.of("kubectl", "uncordon", machine));
+                    Shell.run(Namespace.SHORT, Map.of(), List.of("kubectl", "uncordon", machine));
                 });
         // Volumes may be tied to the machine, so pods may have to wait for it.
         trial.awaitWriting();
@@ -164,11 +170,21 @@ final class Steps {
         return trial.planned();
     }
 
+    /// Runs a shell command that the user has given, with additional environment variables. It must succeed.
+    static void runLine(Duration limit, Map<String, String> names, String line) {
+        Shell.Result result = Shell.attempt(limit, names, List.of("sh", "-c", line));
+        if (!result.succeeded()) {
+            throw new HarnessException(
+                    "'%s' with %s exited with %d: %s"
+                            .formatted(line, names, result.exitCode(), result.error().strip()));
+        }
+    }
+
     private static Bar killPrimary(Trial trial) {
         Release.Pod pod = trial.primaries().getFirst();
         trial.tell("kill -9 of " + pod.name());
-        Programs.runLine(
-                Programs.SHORT,
+        runLine(
+                Namespace.SHORT,
                 Map.of("POD", pod.name(), "POD_UID", pod.uid(), "MACHINE", pod.machine()),
                 trial.settings().kill());
         trial.awaitWriting();
@@ -182,11 +198,11 @@ final class Steps {
         trial.harm(
                 () -> {
                     trial.tell("machine " + machine + " is gone");
-                    Programs.runLine(Programs.SHORT, names, trial.settings().machineStop());
+                    runLine(Namespace.SHORT, names, trial.settings().machineStop());
                 },
                 () -> {
                     trial.tell("machine " + machine + " comes back");
-                    Programs.runLine(Programs.SHORT, names, trial.settings().machineStart());
+                    runLine(Namespace.SHORT, names, trial.settings().machineStart());
                 });
         trial.awaitWriting();
         trial.repair();

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.kubernetes;
 
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.NodeLine;
+import dev.dunlin.chaos.cluster.Shell;
 import dev.dunlin.chaos.lettuce.LettuceFiller;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -255,7 +257,7 @@ final class Trial implements AutoCloseable {
                                                 ? "the cluster keeps changing"
                                                 : String.join("; ", missing)));
             }
-            Clients.pause(POLL);
+            Cluster.pass(POLL);
         }
     }
 
@@ -314,7 +316,7 @@ final class Trial implements AutoCloseable {
         List<String> words = new ArrayList<>(place.java(LettuceFiller.class));
         words.addAll(
                 List.of(host, Integer.toString(PORT), order, Integer.toString(settings.keys())));
-        return Long.parseLong(Programs.run(settings.deadline(), words).strip());
+        return Long.parseLong(Shell.run(settings.deadline(), Map.of(), words).strip());
     }
 
     /// {@return the pods that are primaries with slots now, in random order}
@@ -342,8 +344,9 @@ final class Trial implements AutoCloseable {
     long awaitPodsBack() {
         long startNs = System.nanoTime();
         boolean back =
-                Clients.await(
+                Cluster.await(
                         settings.deadline(),
+                        Clients.POLL,
                         () -> {
                             List<Release.Pod> pods = namespace.look().nodes();
                             return pods.size() == wish.nodes()

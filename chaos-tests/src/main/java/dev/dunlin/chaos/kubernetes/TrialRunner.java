@@ -48,7 +48,7 @@ public final class TrialRunner {
             Consumer<String> story,
             Consumer<StepResult> report) {
         if (!settings.archive().isEmpty()) {
-            Programs.runLine(
+            Steps.runLine(
                     settings.deadline(), Map.of("ARCHIVE", settings.archive()), settings.load());
         }
         try (var trial = new Trial(settings, story)) {

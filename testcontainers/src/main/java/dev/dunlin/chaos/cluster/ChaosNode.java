@@ -21,7 +21,8 @@ public final class ChaosNode {
     private final @Nullable FakeClock clock;
     private volatile boolean expectedToRun;
 
-    ChaosNode(
+    /// For implementations of [Target].
+    public ChaosNode(
             String name,
             InetSocketAddress address,
             Path dataDir,

@@ -203,20 +203,26 @@ public final class Cluster implements AutoCloseable {
         return await(limit, Duration.ofMillis(10), condition);
     }
 
-    static boolean await(Duration limit, Duration interval, BooleanSupplier condition) {
+    /// {@return whether the condition came true in time} Waits for `interval` between two looks.
+    public static boolean await(Duration limit, Duration interval, BooleanSupplier condition) {
         long deadlineNs = System.nanoTime() + limit.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadlineNs) {
                 return false;
             }
-            try {
-                Thread.sleep(interval);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new HarnessException("interrupted while waiting", e);
-            }
+            pass(interval);
         }
         return true;
+    }
+
+    /// Lets time pass. An interrupt ends the wait with a `HarnessException`.
+    public static void pass(Duration time) {
+        try {
+            Thread.sleep(time);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new HarnessException("interrupted while waiting", e);
+        }
     }
 
     /// Prepares the cluster for another run: heals all links, thaws or starts every node, waits until

@@ -117,7 +117,7 @@ abstract class LocalTarget implements Target {
 
     @Override
     public Tool startTool(Path log, List<String> command) {
-        return new Tool(run.start(command, null, log), command.getFirst());
+        return run.startTool(log, command);
     }
 
     @Override

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// The temporary folder of one run, the list of what the run created outside it, and the watchdog
 /// that removes all of that: on [#close], when this JVM dies, or when its heartbeat stops.
 ///
-/// The file `resources` has one line per process, Docker daemon, mount, network namespace or interface. All but
+/// The file `resources` has one line per process, Docker daemon, Kubernetes namespace, mount, network namespace or interface. All but
 /// processes are listed before they are created. The same script cleans up in every case, so every
 /// normal run also tests the clean-up after a crash. A run whose JVM is gone is removed by the next run.
 ///
@@ -106,6 +106,11 @@ public final class RunDirectory implements AutoCloseable {
         }
     }
 
+    /// Starts a background program that ends with the run, and appends its output to `log`.
+    public Tool startTool(Path log, List<String> command) {
+        return new Tool(start(command, null, log), command.getFirst());
+    }
+
     /// Notes a file system about to be mounted directly below the run's folder.
     void addMount(Path mount) {
         add("mount " + mount.getFileName());
@@ -119,6 +124,11 @@ public final class RunDirectory implements AutoCloseable {
     /// Notes a Docker daemon that is about to get containers and a network with the run's label.
     void addDocker(URI host) {
         add("docker " + host);
+    }
+
+    /// Notes a namespace about to be created on the Kubernetes that this value of `KUBECONFIG` names.
+    public void addKubernetesNamespace(String name, String kubeconfig) {
+        add("kubernetes " + name + " " + kubeconfig);
     }
 
     /// Notes a network namespace about to be created.

@@ -69,7 +69,7 @@ public record ServerUnderTest(ServerKind kind, String label, Path executable) {
     /// {@return the command that starts one node}
     ///
     /// Nothing is saved but `nodes.conf`, unless `settings` say so: these tests are about replication and elections.
-    List<String> command(String host, int port, Path dir, ClusterSettings settings) {
+    public List<String> command(String host, int port, Path dir, ClusterSettings settings) {
         if (!settings.options().clustered()) {
             return standalone(host, port, dir, settings.directives());
         }

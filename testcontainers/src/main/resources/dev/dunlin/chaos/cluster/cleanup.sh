@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Removes what one chaos run created: processes, containers, mounts, network namespaces, interfaces, and the run's folder.
+# Removes what one chaos run created: processes, containers, Kubernetes namespaces, mounts, network namespaces, interfaces, and the run's folder.
 #
 #   cleanup.sh watch DIR   waits until standard input ends or is silent for 20 s (the JVM died or hangs), then cleans up
 #   cleanup.sh now DIR     cleans up
@@ -77,8 +77,10 @@ if [[ -f $dir/resources ]]; then
             rm -f "/dev/shm/faketime_shm_$name" "/dev/shm/sem.faketime_sem_$name"
     done <"$dir/resources"
     # A namespace takes its own ends of the wires with it; only then can the host's ends be judged.
-    while read -r kind name _; do
+    while read -r kind name config; do
         case $kind in
+            # Kubernetes finishes the deletion by itself. A cluster that no longer answers must not block later runs.
+            kubernetes) KUBECONFIG=$config timeout 20 kubectl delete namespace "$name" --ignore-not-found --wait=false </dev/null ;;
             docker) remove_containers "$name" || left=1 ;;
             mount) unmount "$name" || left=1 ;;
             netns) [[ ! -e /run/netns/$name ]] || ip netns del "$name" || left=1 ;;
