@@ -185,6 +185,8 @@ public final class ChaosRun implements Callable<Integer> {
     public static int execute(String... args) {
         return new CommandLine(new ChaosRun())
                 .setCaseInsensitiveEnumValuesAllowed(true)
+                // "kubernetes" is a target as well as a subcommand.
+                .setAllowSubcommandsAsOptionParameters(true)
                 .setParameterExceptionHandler((failure, _) -> {
                     CommandLine command = failure.getCommandLine();
                     command.getErr().println(failure.getMessage());

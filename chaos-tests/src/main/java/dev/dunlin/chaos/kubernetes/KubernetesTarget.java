@@ -99,20 +99,22 @@ public final class KubernetesTarget implements Target {
     @Override
     public ChaosNode createNode(String name, ServerUnderTest server, ClusterSettings settings) {
         requireSupported(server, settings);
-        namespace.create("""
-            apiVersion: v1
-            kind: Service
-            metadata: {name: %1$s}
-            spec:
-              selector: {node: %1$s}
-              publishNotReadyAddresses: true
-              ports: [{name: redis, port: 6379}, {name: bus, port: 16379}]
-            ---
-            apiVersion: v1
-            kind: PersistentVolumeClaim
-            metadata: {name: %1$s}
-            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
-            """.formatted(name));
+        namespace.create(
+                """
+                apiVersion: v1
+                kind: Service
+                metadata: {name: %1$s}
+                spec:
+                  selector: {node: %1$s}
+                  publishNotReadyAddresses: true
+                  ports: [{name: redis, port: 6379}, {name: bus, port: 16379}]
+                ---
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata: {name: %1$s}
+                spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+                """
+                        .formatted(name));
         String ip = namespace.kubectl("get", "service", name, "-o", "jsonpath={.spec.clusterIP}");
         Path dataDir = Path.of("/data");
         List<String> command = server.command("0.0.0.0", PORT, dataDir, settings);

@@ -34,30 +34,6 @@ final class PodProcess implements NodeProcess {
     private static final Duration POLL = Duration.ofMillis(300);
     private static final int KILLED = 137;
     private static final String KILL_FILE = KillNode.class.getName().replace('.', '/') + ".class";
-    private static final String POD =
-            """
-            apiVersion: v1
-            kind: Pod
-            metadata: {name: %1$s, labels: {node: %2$s}}
-            spec:
-              restartPolicy: Never
-              shareProcessNamespace: true
-              terminationGracePeriodSeconds: 1
-              enableServiceLinks: false
-              automountServiceAccountToken: false
-              securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}
-              containers:
-                - name: node
-                  image: "%3$s"
-                  imagePullPolicy: IfNotPresent
-                  args: %4$s
-                  env: %5$s
-                  securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
-                  volumeMounts: [{name: data, mountPath: /data}, {name: kill, mountPath: /kill}]
-              volumes:
-                - {name: data, persistentVolumeClaim: {claimName: %2$s}}
-                - {name: kill, configMap: {name: kill, items: [{key: class, path: %6$s}]}}
-            """;
 
     private final String node;
     private final ArrayNode arguments = JsonNodeFactory.instance.arrayNode();
@@ -110,7 +86,7 @@ final class PodProcess implements NodeProcess {
         starts++;
         pod = node + "-" + starts;
         String image = DockerTarget.defaultImage();
-        namespace.create(POD.formatted(pod, node, image, arguments, environment, KILL_FILE));
+        namespace.create(manifest(image));
         if (!Cluster.await(STARTING, POLL, () -> hasStarted(image))) {
             throw new HarnessException(
                     "pod "
@@ -120,6 +96,33 @@ final class PodProcess implements NodeProcess {
         }
         follow("--tail=-1");
         running = true;
+    }
+
+    private String manifest(String image) {
+        return """
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: %1$s, labels: {node: %2$s}}
+        spec:
+          restartPolicy: Never
+          shareProcessNamespace: true
+          terminationGracePeriodSeconds: 1
+          enableServiceLinks: false
+          automountServiceAccountToken: false
+          securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}
+          containers:
+            - name: node
+              image: "%3$s"
+              imagePullPolicy: IfNotPresent
+              args: %4$s
+              env: %5$s
+              securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+              volumeMounts: [{name: data, mountPath: /data}, {name: kill, mountPath: /kill}]
+          volumes:
+            - {name: data, persistentVolumeClaim: {claimName: %2$s}}
+            - {name: kill, configMap: {name: kill, items: [{key: class, path: %6$s}]}}
+        """
+                .formatted(pod, node, image, arguments, environment, KILL_FILE);
     }
 
     private boolean hasStarted(String image) {
