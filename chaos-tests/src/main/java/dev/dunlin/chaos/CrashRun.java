@@ -1,28 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos;
 
+import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.cluster.PrivateDisk;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.chaos.crash.Crash;
-import dev.dunlin.chaos.crash.CrashPlan;
-import dev.dunlin.chaos.crash.CrashResult;
-import dev.dunlin.chaos.crash.CrashRunner;
+import dev.dunlin.chaos.crash.CrashSchedule;
+import dev.dunlin.chaos.crash.ScriptedWrites;
 import dev.dunlin.chaos.crash.Setting;
-import dev.dunlin.chaos.report.CrashReport;
-import dev.dunlin.chaos.report.CrashSeries;
+import dev.dunlin.chaos.crash.Summaries;
+import dev.dunlin.chaos.report.Report;
+import dev.dunlin.chaos.report.Series;
+import dev.dunlin.chaos.run.Clusters;
+import dev.dunlin.chaos.run.Experiment;
+import dev.dunlin.chaos.run.Measure;
+import dev.dunlin.chaos.run.RunPlan;
+import dev.dunlin.chaos.run.RunResult;
+import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -122,7 +128,7 @@ final class CrashRun implements Callable<Integer> {
             names = "--seed",
             paramLabel = "N",
             description = "Seed of everything random in the harness. Default: a new one.")
-    private @Nullable Long seed;
+    private long seed = new SplittableRandom().nextLong() >>> 16;
 
     @Option(
             names = "--out",
@@ -135,86 +141,107 @@ final class CrashRun implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         List<Setting> wantedSettings =
-                settings.isEmpty() ? List.of(Setting.values()) : named(settings, "setting");
-        List<Crash> wantedCrashes = crashesNamed();
+                settings.isEmpty()
+                        ? List.of(Setting.values())
+                        : options.named(
+                                "setting",
+                                settings,
+                                name -> Setting.named(name).stream().toList(),
+                                Stream.of(Setting.values()).map(Setting::label));
+        List<Crash> wantedCrashes =
+                options.named(
+                        "crash",
+                        crashes,
+                        name -> Crash.named(name).stream().toList(),
+                        Stream.of(Crash.values()).map(Crash::label));
         List<ServerUnderTest> servers = options.servers();
-        CrashPlan.Load load;
-        if (runs < 1 || runs > RUNS_MAX) {
-            throw options.usage("--runs must be between 1 and " + RUNS_MAX);
-        }
-        try {
-            load = new CrashPlan.Load(clients, pipeline, loadMs, filler, runsPerFolder);
-        } catch (IllegalArgumentException e) {
-            throw options.usage("--" + e.getMessage());
-        }
-        long firstSeed = seed == null ? new SplittableRandom().nextLong() >>> 16 : seed;
-        var report = new CrashReport(options.out(), out, firstSeed);
-        report.start(servers, load);
+        options.requireBetween("--runs", runs, 1, RUNS_MAX);
+        options.requireBetween("--clients", clients, 1, 64);
+        options.requireBetween("--pipeline", pipeline, 1, 256);
+        options.requireBetween("--load-ms", loadMs, 50, 60_000);
+        options.requireBetween("--filler", filler, 0, 20_000_000);
+        options.requireBetween("--runs-per-folder", runsPerFolder, 1, 10_000);
+        var report =
+                new Report(
+                        options.out(),
+                        out,
+                        seed,
+                        List.of(
+                                Measure.OPERATIONS,
+                                Measure.LOST_WRITES,
+                                Measure.OLDEST_LOST_MS,
+                                Measure.READY_MS,
+                                Measure.IN_SNAPSHOT));
+        report.start(servers, "process", ClusterSettings.standalone(directives));
+        List<String> notRun = new ArrayList<>();
         for (Setting setting : wantedSettings) {
             for (Crash crash : wantedCrashes) {
                 Optional<String> obstacle =
                         crash == Crash.POWER ? PrivateDisk.obstacle() : Optional.empty();
-                if (crash == Crash.TORN && setting == Setting.RDB) {
+                if (crash == Crash.TORN && !setting.appends()) {
                     obstacle = Optional.of("there is no append-only file to tear");
                 }
                 if (obstacle.isPresent()) {
-                    report.notRun(setting.label() + " " + crash.label() + ": " + obstacle.get());
+                    notRun.add(setting.label() + " " + crash.label() + ": " + obstacle.get());
+                    report.notRun(notRun.getLast());
                     continue;
                 }
-                for (ServerUnderTest target : servers) {
-                    Path folder =
-                            out.resolve(
-                                    target.label() + "-" + setting.label() + "-" + crash.label());
-                    var plan =
-                            new CrashPlan(
-                                    target,
-                                    setting,
-                                    directives,
-                                    crash,
-                                    runs,
-                                    load,
-                                    firstSeed,
-                                    folder);
-                    List<CrashResult> results =
-                            CrashRunner.run(plan, result -> report.run(plan, result));
-                    report.series(new CrashSeries(plan, results));
+                for (ServerUnderTest server : servers) {
+                    runSeries(report, server, setting, crash);
                 }
             }
         }
-        Verdict verdict = report.end();
+        Verdict atLeast = Verdict.PASS;
+        for (List<RunResult> series : Series.of(report.results())) {
+            if (Summaries.missedSnapshots(series)) {
+                atLeast = Verdict.HARNESS;
+                report.note(
+                        "HARNESS  %s: no crash met a snapshot under way; more --filler makes it longer"
+                                .formatted(series.getFirst().plan().experiment().name()));
+            }
+        }
+        Verdict verdict = report.end(atLeast);
+        Summaries.writeCrashes(out.resolve("summary.json"), report.results(), notRun, seed);
         return ExitCode.of(verdict);
     }
 
-    private List<Setting> named(List<String> names, String what) {
-        return names.stream()
-                .map(name ->
-                        Setting.named(name)
-                                .orElseThrow(() ->
-                                        options.usage(
-                                                "no "
-                                                        + what
-                                                        + " '"
-                                                        + name
-                                                        + "': "
-                                                        + settingNames())))
-                .distinct()
-                .toList();
-    }
-
-    private List<Crash> crashesNamed() {
-        return crashes.stream()
-                .map(name ->
-                        Crash.named(name)
-                                .orElseThrow(() ->
-                                        options.usage(
-                                                "no crash '" + name + "': kill, torn, power")))
-                .distinct()
-                .toList();
-    }
-
-    private static String settingNames() {
-        return Arrays.stream(Setting.values())
-                .map(Setting::label)
-                .collect(Collectors.joining(", "));
+    private void runSeries(Report report, ServerUnderTest server, Setting setting, Crash crash)
+            throws IOException {
+        var load = new ScriptedWrites.Load(clients, pipeline, filler);
+        var replay = new StringBuilder(ServerOptions.replayOf("crash", server));
+        replay.append(
+                " --setting %s --crash %s --clients %d -P %d --load-ms %d --filler %d --runs-per-folder %d --seed %d"
+                        .formatted(
+                                setting.label(),
+                                crash.label(),
+                                clients,
+                                pipeline,
+                                loadMs,
+                                filler,
+                                runsPerFolder,
+                                seed));
+        directives.forEach((name, value) ->
+                replay.append(" --directive ").append(ServerOptions.quoted(name + "=" + value)));
+        try (var nodes = new Clusters(runsPerFolder)) {
+            for (int number = 1; number <= runs; number++) {
+                Experiment experiment =
+                        CrashSchedule.experiment(setting, crash, load, loadMs, number);
+                var plan =
+                        new RunPlan(
+                                experiment,
+                                server,
+                                "process",
+                                CrashSchedule.settings(setting, crash, directives),
+                                seed + number,
+                                report.nextDir(server, experiment.name()),
+                                replay + " --runs " + number);
+                RunResult result = Runner.run(plan, nodes);
+                report.add(result);
+                // A history takes megabytes, and a matrix has thousands of runs.
+                if (number > 1 && result.verdict() == Verdict.PASS) {
+                    Files.delete(plan.dir().resolve("history.jsonl"));
+                }
+            }
+        }
     }
 }

@@ -3,8 +3,17 @@ package dev.dunlin.chaos;
 
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.chaos.crowd.Crowd;
-import java.io.PrintWriter;
+import dev.dunlin.chaos.report.Report;
+import dev.dunlin.chaos.run.Clusters;
+import dev.dunlin.chaos.run.Experiment;
+import dev.dunlin.chaos.run.Measure;
+import dev.dunlin.chaos.run.RunPlan;
+import dev.dunlin.chaos.run.Runner;
+import dev.dunlin.chaos.run.Verdict;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,8 +76,14 @@ final class CrowdRun implements Callable<Integer> {
             description = "Pause of a client between two commands. Default: 1.")
     private int pauseMs = 1;
 
+    @Option(
+            names = "--out",
+            paramLabel = "DIR",
+            description = "Directory for the report and the node's log. Default: target/crowd.")
+    private Path out = Path.of("target/crowd");
+
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         if (minutes < 1 || memoryMib < 256 || connections < 1 || pauseMs < 0) {
             throw options.usage("--minutes and --connections are at least 1, --memory 256");
         }
@@ -80,26 +95,34 @@ final class CrowdRun implements Callable<Integer> {
                         connections,
                         Duration.ofMillis(pauseMs),
                         Duration.ofMillis(WAIT_MS_MAX));
-        boolean good = true;
-        for (ServerUnderTest server : options.servers()) {
-            PrintWriter out = options.out();
-            Crowd.Result result =
-                    Crowd.run(
-                            server,
-                            plan,
-                            line -> {
-                                out.println(server.label() + " " + line);
-                                out.flush();
-                            });
-            out.printf(
-                    "%s: longest wait of a PING %d ms, most memory %d MiB%n",
-                    server.label(), result.longestWaitMs(), result.memoryMib());
-            result.counts().forEach((what, count) -> out.printf("  %,d %s%n", count, what));
-            result.violations().forEach(violation -> out.println("  VIOLATION " + violation));
-
-            out.flush();
-            good &= result.violations().isEmpty();
+        List<ServerUnderTest> servers = options.servers();
+        var report =
+                new Report(
+                        options.out(),
+                        out,
+                        0,
+                        List.of(Measure.OPERATIONS, Measure.LONGEST_WAIT_MS, Measure.MEMORY_MIB));
+        report.start(servers, "process", plan.settings());
+        String arguments =
+                " --minutes %d --memory %d --connections %d --file-handles %d --pause %d"
+                        .formatted(minutes, memoryMib, connections, fileHandles, pauseMs);
+        try (var nodes = new Clusters(1)) {
+            for (ServerUnderTest server : servers) {
+                Experiment experiment =
+                        Crowd.experiment(plan, line -> report.note(server.label() + " " + line));
+                report.add(
+                        Runner.run(
+                                new RunPlan(
+                                        experiment,
+                                        server,
+                                        "process",
+                                        plan.settings(),
+                                        0,
+                                        report.nextDir(server, experiment.name()),
+                                        ServerOptions.replayOf("crowd", server) + arguments),
+                                nodes));
+            }
         }
-        return good ? ExitCode.OK : ExitCode.LIVENESS;
+        return ExitCode.of(report.end(Verdict.PASS));
     }
 }

@@ -1,18 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos;
 
+import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.cluster.PrivateDisk;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.chaos.crash.DiskFault;
-import dev.dunlin.chaos.crash.DiskRunner;
+import dev.dunlin.chaos.crash.DiskSchedule;
 import dev.dunlin.chaos.crash.Setting;
-import dev.dunlin.chaos.report.DiskReport;
+import dev.dunlin.chaos.crash.Summaries;
+import dev.dunlin.chaos.report.Report;
+import dev.dunlin.chaos.run.Clusters;
+import dev.dunlin.chaos.run.Experiment;
+import dev.dunlin.chaos.run.Measure;
+import dev.dunlin.chaos.run.RunPlan;
+import dev.dunlin.chaos.run.Runner;
+import dev.dunlin.chaos.run.Verdict;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -72,50 +81,72 @@ final class DiskRun implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        List<Setting> wantedSettings = new ArrayList<>();
-        for (String name : settings) {
-            wantedSettings.add(
-                    Optional.of(name)
-                            .filter(SETTINGS::contains)
-                            .flatMap(Setting::named)
-                            .orElseThrow(
-                                    () -> options.usage("no setting '" + name + "': " + SETTINGS)));
-        }
-        List<DiskFault> wantedFaults = new ArrayList<>();
-        for (String name : faults) {
-            wantedFaults.add(
-                    DiskFault.named(name)
-                            .orElseThrow(() ->
-                                    options.usage(
-                                            "no fault '" + name + "': full, read-only, stall")));
-        }
-        if (repeat < 1 || repeat > REPEAT_MAX) {
-            throw options.usage("--repeat must be between 1 and " + REPEAT_MAX);
-        }
+        List<Setting> wantedSettings =
+                options.named(
+                        "setting",
+                        settings,
+                        name ->
+                                Setting.named(name).filter(_ -> SETTINGS.contains(name)).stream()
+                                        .toList(),
+                        SETTINGS.stream());
+        List<DiskFault> wantedFaults =
+                options.named(
+                        "fault",
+                        faults,
+                        name -> DiskFault.named(name).stream().toList(),
+                        Stream.of(DiskFault.values()).map(DiskFault::label));
+        options.requireBetween("--repeat", repeat, 1, REPEAT_MAX);
         List<ServerUnderTest> servers = options.servers();
-        var report = new DiskReport(options.out(), out);
+        var report =
+                new Report(
+                        options.out(),
+                        out,
+                        0,
+                        List.of(
+                                Measure.OPERATIONS,
+                                Measure.LOST_WRITES,
+                                Measure.EXITS,
+                                Measure.LONGEST_WAIT_MS,
+                                Measure.RESUMED_MS));
         Optional<String> obstacle = PrivateDisk.obstacle();
-        obstacle.ifPresent(report::notRun);
         if (obstacle.isPresent()) {
+            report.notRun(obstacle.get());
             return ExitCode.HARNESS;
         }
-        report.start();
+        report.start(servers, "process", ClusterSettings.standalone(Map.of()));
         for (Setting setting : wantedSettings) {
             for (DiskFault fault : wantedFaults) {
                 for (int round = 1; round <= repeat; round++) {
-                    for (ServerUnderTest target : servers) {
-                        String folder =
-                                "%s-%s-%s-%03d"
-                                        .formatted(
-                                                target.label(),
-                                                setting.label(),
-                                                fault.label(),
-                                                round);
-                        report.run(DiskRunner.run(target, setting, fault, out.resolve(folder)));
-                    }
+                    servers.forEach(server -> run(report, server, setting, fault));
                 }
             }
         }
-        return ExitCode.of(report.end());
+        Verdict verdict = report.end(Verdict.PASS);
+        Summaries.writeDiskFaults(out.resolve("summary.json"), report.results());
+        return ExitCode.of(verdict);
+    }
+
+    private static void run(
+            Report report, ServerUnderTest server, Setting setting, DiskFault fault) {
+        Experiment experiment = DiskSchedule.experiment(setting, fault);
+        String replay =
+                ServerOptions.replayOf("disk", server)
+                        + " --setting "
+                        + setting.label()
+                        + " --fault "
+                        + fault.label();
+        try (var nodes = new Clusters(1)) {
+            report.add(
+                    Runner.run(
+                            new RunPlan(
+                                    experiment,
+                                    server,
+                                    "process",
+                                    DiskSchedule.settings(setting),
+                                    0,
+                                    report.nextDir(server, experiment.name()),
+                                    replay),
+                            nodes));
+        }
     }
 }

@@ -1,28 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos;
 
-import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
-import dev.dunlin.chaos.cluster.Target;
 import dev.dunlin.chaos.cluster.Targets;
-import dev.dunlin.chaos.move.Mishap;
-import dev.dunlin.chaos.move.MoveTrial;
+import dev.dunlin.chaos.move.MigrationFault;
+import dev.dunlin.chaos.move.MigrationSchedule;
+import dev.dunlin.chaos.report.Report;
+import dev.dunlin.chaos.run.Clusters;
+import dev.dunlin.chaos.run.Measure;
+import dev.dunlin.chaos.run.RunPlan;
+import dev.dunlin.chaos.run.Runner;
+import dev.dunlin.chaos.run.Verdict;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,7 +48,6 @@ import picocli.CommandLine.Option;
         })
 final class MoveFaultsRun implements Callable<Integer> {
     private static final int CLUSTERS_MAX = 32;
-    private static final int VIOLATIONS_SHOWN = 5;
 
     @Mixin private final ServerOptions options = new ServerOptions();
 
@@ -67,21 +68,21 @@ final class MoveFaultsRun implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             description = "${COMPLETION-CANDIDATES}. Default: all.")
-    private List<Mishap.Step> steps = List.of(Mishap.Step.values());
+    private List<MigrationFault.Step> steps = List.of(MigrationFault.Step.values());
 
     @Option(
             names = "--harm",
             paramLabel = "NAME",
             split = ",",
             description = "${COMPLETION-CANDIDATES}. Default: all.")
-    private List<Mishap.Harm> harms = List.of(Mishap.Harm.values());
+    private List<MigrationFault.Kind> harms = List.of(MigrationFault.Kind.values());
 
     @Option(
             names = "--victim",
             paramLabel = "NAME",
             split = ",",
             description = "${COMPLETION-CANDIDATES}. Default: all.")
-    private List<Mishap.Victim> victims = List.of(Mishap.Victim.values());
+    private List<MigrationFault.Victim> victims = List.of(MigrationFault.Victim.values());
 
     @Option(
             names = "--maxmemory",
@@ -117,15 +118,13 @@ final class MoveFaultsRun implements Callable<Integer> {
             names = "--out",
             paramLabel = "DIR",
             description =
-                    "Folder for the logs of runs that did not pass. Default: target/move-faults.")
+                    "Directory for the report, histories and logs. Default: target/move-faults.")
     private Path out = Path.of("target/move-faults");
 
     private final AtomicInteger begun = new AtomicInteger();
-    private final AtomicInteger violated = new AtomicInteger();
-    private final Queue<MoveTrial.Result> passed = new ConcurrentLinkedQueue<>();
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         ServerUnderTest server = options.servers().getFirst();
         if (server.kind() == ServerKind.REDIS) {
             throw options.usage("only Dunlin can halt a move at each step: say --server dunlin");
@@ -135,106 +134,66 @@ final class MoveFaultsRun implements Callable<Integer> {
                     "--runs and --outage are not negative, --clusters is between 1 and "
                             + CLUSTERS_MAX);
         }
-        String where = harms.contains(Mishap.Harm.PARTITION) ? "netns" : "process";
+        String where = harms.contains(MigrationFault.Kind.PARTITION) ? "netns" : "process";
         Targets.obstacle(where)
                 .ifPresent(reason -> {
                     throw new HarnessException(reason + "; try --harm kill,pause");
                 });
-        List<Mishap> matrix = Mishap.matrix(steps, harms, victims);
+        List<MigrationFault> matrix = MigrationFault.matrix(steps, harms, victims);
         Collections.shuffle(matrix, new SplittableRandom(seed));
         runs = runs == 0 ? matrix.size() : runs;
-        say(runs + " runs of " + matrix.size() + " combinations, seed " + seed);
-        var plan =
-                new MoveTrial.Plan(
-                        server, nodeTimeoutMs, Duration.ofMillis(outageMs), maxmemory, syncAlways);
+        ClusterSettings settings = MigrationSchedule.settings(nodeTimeoutMs, maxmemory, syncAlways);
+        var report =
+                new Report(
+                        options.out(),
+                        out,
+                        seed,
+                        List.of(
+                                Measure.OPERATIONS,
+                                Measure.MIGRATED,
+                                Measure.FAILOVERS,
+                                Measure.LOST_WRITES));
+        report.start(List.of(server), where, settings);
+        report.note(runs + " runs of " + matrix.size() + " combinations");
+        Runnable worker =
+                () -> {
+                    try (var own = new Clusters(Integer.MAX_VALUE)) {
+                        for (int run = begun.getAndIncrement();
+                                run < runs;
+                                run = begun.getAndIncrement()) {
+                            MigrationFault fault = matrix.get(run % matrix.size());
+                            report.add(
+                                    Runner.run(
+                                            new RunPlan(
+                                                    MigrationSchedule.experiment(
+                                                            fault,
+                                                            Duration.ofMillis(outageMs),
+                                                            maxmemory),
+                                                    server,
+                                                    where,
+                                                    settings,
+                                                    seed + run,
+                                                    report.nextDir(server, fault.name()),
+                                                    replay(server, fault, seed + run)),
+                                            own));
+                        }
+                    }
+                };
         try (var threads = Executors.newFixedThreadPool(clusters)) {
-            IntStream.range(0, clusters)
-                    .mapToObj(_ ->
-                            CompletableFuture.runAsync(() -> work(where, plan, matrix), threads))
+            Stream.generate(() -> CompletableFuture.runAsync(worker, threads))
+                    .limit(clusters)
                     .toList()
                     .forEach(CompletableFuture::join);
         }
-        return summary();
+        return ExitCode.of(report.end(Verdict.PASS));
     }
 
-    /// Takes runs until none is left. A cluster in which one did not pass is not used again.
-    private void work(String where, MoveTrial.Plan plan, List<Mishap> matrix) {
-        while (begun.get() < runs) {
-            try (var environment = Targets.open(where);
-                    var trial = form(environment, plan)) {
-                for (int run = begun.incrementAndGet();
-                        run <= runs;
-                        run = begun.incrementAndGet()) {
-                    if (!passes(trial, run, matrix.get(run % matrix.size()))) {
-                        keepLogs(environment.nodes(), out.resolve(seed + "-" + run));
-                        break;
-                    }
-                }
-            }
-        }
-    }
-
-    /// One at a time: dozens of nodes that start together would freeze those that already run.
-    private synchronized MoveTrial form(Target environment, MoveTrial.Plan plan) {
-        return new MoveTrial(environment, plan);
-    }
-
-    private boolean passes(MoveTrial trial, int run, Mishap mishap) {
-        String title = "%4d %-40s".formatted(run, mishap);
-        try {
-            MoveTrial.Result result = trial.run(mishap, new SplittableRandom(seed + run));
-            if (result.violations().isEmpty()) {
-                passed.add(result);
-                say(
-                        title
-                                + (result.moved() ? "moved, " : "stayed, ")
-                                + result.acknowledged()
-                                + " writes");
-                return true;
-            }
-            violated.incrementAndGet();
-            result.violations().stream()
-                    .limit(VIOLATIONS_SHOWN)
-                    .forEach(violation -> say(title + "VIOLATION " + violation));
-        } catch (HarnessException e) {
-            say(title + "HARNESS " + e.getMessage());
-        }
-        return false;
-    }
-
-    private void keepLogs(List<ChaosNode> nodes, Path folder) {
-        try {
-            Files.createDirectories(folder);
-            for (ChaosNode node : nodes) {
-                Files.writeString(folder.resolve(node.name() + ".log"), node.log());
-            }
-            say("     logs are in " + folder);
-        } catch (IOException e) {
-            throw new HarnessException("cannot keep the logs in " + folder, e);
-        }
-    }
-
-    private int summary() {
-        say(
-                "%d of %d runs passed, %d with a violation; the slots moved in %d"
-                        .formatted(
-                                passed.size(),
-                                runs,
-                                violated.get(),
-                                passed.stream().filter(MoveTrial.Result::moved).count()));
-        say(
-                "%d writes acknowledged; %d of them, which no replica had confirmed, were lost with their primary"
-                        .formatted(
-                                passed.stream().mapToInt(MoveTrial.Result::acknowledged).sum(),
-                                passed.stream().mapToInt(MoveTrial.Result::excused).sum()));
-        if (violated.get() > 0) {
-            return ExitCode.SAFETY;
-        }
-        return passed.size() == runs ? ExitCode.OK : ExitCode.HARNESS;
-    }
-
-    private void say(String line) {
-        options.out().println(line);
-        options.out().flush();
+    private String replay(ServerUnderTest server, MigrationFault fault, long runSeed) {
+        return ServerOptions.replayOf("move-faults", server)
+                + fault.options()
+                + " --outage %d --node-timeout %d --seed %d"
+                        .formatted(outageMs, nodeTimeoutMs, runSeed)
+                + (maxmemory ? " --maxmemory" : "")
+                + (syncAlways ? " --sync-always" : "");
     }
 }

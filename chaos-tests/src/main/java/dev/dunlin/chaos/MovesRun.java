@@ -5,7 +5,7 @@ import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.chaos.cluster.Targets;
-import dev.dunlin.chaos.move.Cargo;
+import dev.dunlin.chaos.move.DataSet;
 import dev.dunlin.chaos.move.MoveTimer;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +52,7 @@ final class MovesRun implements Callable<Integer> {
             split = ",",
             description =
                     "300 slots with 18,000 or 600,000 keys; or one slot with three strings of 50 MB and a hash of 500,000 fields. Default: all.")
-    private List<Cargo> cargoes = List.of(Cargo.values());
+    private List<DataSet> dataSets = List.of(DataSet.values());
 
     @Option(
             names = "--way",
@@ -83,18 +83,18 @@ final class MovesRun implements Callable<Integer> {
         beside.forEach(path -> servers.add(options.server(path)));
         options.out().println("Milliseconds: first move / median of the later ones");
         options.out().printf(ROW, "server", "cargo", "way", "time", "processor", "PING", "write");
-        for (Cargo cargo : cargoes) {
+        for (DataSet data : dataSets) {
             for (MoveTimer.Way way : ways) {
-                servers.forEach(server -> measure(server, cargo, way));
+                servers.forEach(server -> measure(server, data, way));
             }
         }
         return ExitCode.OK;
     }
 
-    private void measure(ServerUnderTest server, Cargo cargo, MoveTimer.Way way) {
+    private void measure(ServerUnderTest server, DataSet data, MoveTimer.Way way) {
         var settings = new ClusterSettings(3, replicas, NODE_TIMEOUT_MS, Map.of());
         try (var environment = Targets.open("process");
-                var timer = new MoveTimer(Cluster.form(environment, server, settings), cargo)) {
+                var timer = new MoveTimer(Cluster.form(environment, server, settings), data)) {
             if (!timer.knows(way)) {
                 return;
             }
@@ -105,7 +105,7 @@ final class MovesRun implements Callable<Integer> {
                     .printf(
                             ROW,
                             server.label(),
-                            cargo,
+                            data,
                             way,
                             cell(moves, MoveTimer.Timing::wallMs),
                             cell(moves, MoveTimer.Timing::processorMs),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos;
 
+import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import java.io.PrintWriter;
 import java.util.List;
@@ -56,6 +57,13 @@ final class ServerOptions {
             case REDIS -> " --server redis";
             case OTHER, CONTROL -> " --server " + quoted(server.executable().toString());
         };
+    }
+
+    /// {@return the start of the command that repeats a run of a subcommand}
+    static String replayOf(String subcommand, ServerUnderTest server) {
+        return "bin/dev chaos "
+                + subcommand
+                + (server.kind() == ServerKind.DUNLIN ? " --server dunlin" : optionFor(server));
     }
 
     /// {@return the text as one word of a shell command}

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.crash;
 
+import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.nemesis.DiskFaults;
+import dev.dunlin.chaos.nemesis.Fault;
+import dev.dunlin.chaos.nemesis.ProcessFaults;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -31,7 +37,23 @@ public enum Crash {
     }
 
     /// {@return a short description}
-    public String story() {
+    String story() {
         return story;
+    }
+
+    /// {@return the fault, whose heal only starts the node}
+    Fault of(Cluster cluster, ChaosNode node) {
+        Fault kill = ProcessFaults.kill(cluster, node);
+        Fault first = this == POWER ? DiskFaults.powerCut(cluster, List.of(node)) : kill;
+        Runnable inject =
+                () -> {
+                    first.inject().run();
+                    if (this == TORN) {
+                        TornWrite.inDirectory(node.dataDir());
+                    } else if (this == POWER) {
+                        node.disk().remount();
+                    }
+                };
+        return new Fault(first.name(), node.name(), story, inject, kill.heal());
     }
 }

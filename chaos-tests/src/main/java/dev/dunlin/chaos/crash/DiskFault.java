@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.crash;
 
+import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.nemesis.DiskFaults;
+import dev.dunlin.chaos.nemesis.Fault;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
@@ -8,21 +12,11 @@ import java.util.Optional;
 /// What happens to the disk under a node.
 public enum DiskFault {
     /// The disk is full; later there is room again.
-    FULL("full, then there is room again", true, true),
+    FULL,
     /// The file system turns read-only, as it does on an error. The repair is to mount it again and to restart the node.
-    READ_ONLY("turns read-only, is mounted anew", true, false),
+    READ_ONLY,
     /// Writes and syncs hang for three seconds.
-    STALL("hangs for three seconds", false, true);
-
-    private final String story;
-    private final boolean refuses;
-    private final boolean heals;
-
-    DiskFault(String story, boolean refuses, boolean heals) {
-        this.story = story;
-        this.refuses = refuses;
-        this.heals = heals;
-    }
+    STALL;
 
     /// {@return the fault of this name; empty when there is none}
     public static Optional<DiskFault> named(String name) {
@@ -34,18 +28,23 @@ public enum DiskFault {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /// {@return a short description}
-    public String story() {
-        return story;
-    }
-
-    /// {@return whether writes must be refused while the fault lasts}
-    boolean refuses() {
-        return refuses;
-    }
-
-    /// {@return whether the node must recover by itself afterwards}
-    boolean heals() {
-        return heals;
+    Fault of(Cluster cluster, ChaosNode node) {
+        return switch (this) {
+            case FULL -> {
+                // The usual heal would start a node that has ended, and so hide that.
+                Fault full = DiskFaults.full(cluster, node);
+                yield new Fault(
+                        full.name(),
+                        full.subject(),
+                        full.detail(),
+                        full.inject(),
+                        () -> {
+                            node.disk().free();
+                            return true;
+                        });
+            }
+            case READ_ONLY -> DiskFaults.readOnly(cluster, node);
+            case STALL -> DiskFaults.stall(node);
+        };
     }
 }

@@ -58,14 +58,6 @@ final class Ledger {
         return acked;
     }
 
-    List<Mark> sentMarks() {
-        return List.copyOf(sentMarks);
-    }
-
-    List<Mark> ackedMarks() {
-        return List.copyOf(ackedMarks);
-    }
-
     /// Notes that all operations up to `upTo` are about to be sent.
     void send(long upTo, long nowNs) {
         sent = upTo;

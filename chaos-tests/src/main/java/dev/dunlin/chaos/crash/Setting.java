@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.crash;
 
+import dev.dunlin.chaos.cluster.NodeProbe;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -90,9 +91,8 @@ public enum Setting {
             return command;
         }
 
-        /// {@return the field of INFO persistence that is 1 while it runs}
-        String field() {
-            return field;
+        boolean isRunning(NodeProbe probe) {
+            return !probe.field(field, "INFO", "persistence").equals(Optional.of("0"));
         }
     }
 
@@ -135,12 +135,12 @@ public enum Setting {
     }
 
     /// {@return whether there is an append-only file}
-    boolean appends() {
+    public boolean appends() {
         return this != RDB;
     }
 
     /// {@return redis.conf directives in order}
-    Map<String, String> directives() {
+    public Map<String, String> directives() {
         Map<String, String> map = new LinkedHashMap<>();
         for (int index = 0; index < directives.size(); index += 2) {
             map.put(directives.get(index), directives.get(index + 1));

@@ -20,6 +20,26 @@ final class TornWrite {
 
     private TornWrite() {}
 
+    /// Tears the last incremental file in the manifest of a node's directory.
+    static void inDirectory(Path dataDir) {
+        Path dir = dataDir.resolve("appendonlydir");
+        try {
+            atTheEndOf(
+                    dir.resolve(
+                            Files.readAllLines(dir.resolve("appendonly.aof.manifest"))
+                                    .reversed()
+                                    .stream()
+                                    .map(line -> line.split(" ", -1))
+                                    .filter(words -> words.length >= 6 && words[5].equals("i"))
+                                    .findFirst()
+                                    .orElseThrow(() ->
+                                            new IOException(
+                                                    "the manifest has no incremental file"))[1]));
+        } catch (IOException e) {
+            throw new HarnessException("cannot tear the last write: " + e, e);
+        }
+    }
+
     /// Appends half an operation, unless the file ends with one.
     static void atTheEndOf(Path file) throws IOException {
         if (isWhole(Files.readAllBytes(file))) {

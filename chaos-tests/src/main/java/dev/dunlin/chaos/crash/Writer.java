@@ -3,80 +3,125 @@ package dev.dunlin.chaos.crash;
 
 import dev.dunlin.chaos.client.PipelineClient;
 import dev.dunlin.chaos.client.Reply;
+import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.history.Event;
+import dev.dunlin.chaos.history.Recorder;
+import dev.dunlin.chaos.run.RunContext;
 import dev.dunlin.chaos.traffic.Workers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
-/// One client that carries out its script in pipelines of random length, until it is stopped or the node is gone.
+/// One client that sends its script in pipelines of random length, until it is stopped or the node is gone. Each pipeline is one
+/// operation of the history.
 ///
-/// Thread: its worker's; [#refusal] may be read once the worker has ended.
+/// Without pipelining it repeats a refused operation. If the node carried that out all the same, it takes effect twice, which shows in the data.
+///
+/// Thread: its worker's.
 final class Writer implements Workers.Body {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration RETRY = Duration.ofMillis(3);
 
-    private final InetSocketAddress node;
     private final Script script;
     private final Ledger ledger;
-    private final int pipelineMax;
+    private final RunContext run;
+    private final ChaosNode node;
+    private final ScriptedWrites.Load load;
+    private final Map<String, Integer> refusals;
     private final SplittableRandom random;
-    private @Nullable String refusal;
+    private final int process;
+    private final ByteArrayOutputStream requests = new ByteArrayOutputStream();
 
+    /// @param refusals counts each error reply; shared between threads
     Writer(
-            InetSocketAddress node,
+            RunContext run,
             Script script,
             Ledger ledger,
-            int pipelineMax,
-            SplittableRandom random) {
-        this.node = node;
+            ScriptedWrites.Load load,
+            Map<String, Integer> refusals) {
+        this.run = run;
         this.script = script;
         this.ledger = ledger;
-        this.pipelineMax = pipelineMax;
-        this.random = random;
-    }
-
-    /// {@return the error reply that ended it, which a healthy node never sends; empty when there was none}
-    Optional<String> refusal() {
-        return Optional.ofNullable(refusal);
+        this.load = load;
+        this.refusals = refusals;
+        node = run.cluster().nodes().getFirst();
+        random = run.random().split();
+        process = run.recorder().newProcess();
     }
 
     @Override
     public void run(BooleanSupplier stopped) {
-        try (var client = new PipelineClient(node, TIMEOUT)) {
-            var requests = new ByteArrayOutputStream();
-            int[] replies = new int[pipelineMax];
-            while (!stopped.getAsBoolean() && refusal == null) {
-                batch(client, requests, replies);
+        // The ledger has every operation. The history has a size limit, which a long run can reach.
+        int recordedMax = Recorder.OPERATIONS_MAX / 2 / load.clients();
+        try (var client = new PipelineClient(node.address(), TIMEOUT)) {
+            for (long batch = 0; !stopped.getAsBoolean(); batch++) {
+                int count = 1 + random.nextInt(load.pipelineMax());
+                Optional<String> refusal =
+                        batch < recordedMax ? sendAndRecord(client, count) : send(client, count);
+                if (refusal.isPresent()) {
+                    refusals.merge(refusal.get(), 1, Integer::sum);
+                    if (load.pipelineMax() > 1) {
+                        return;
+                    }
+                    RunContext.pass(RETRY);
+                }
             }
         } catch (IOException _) {
-            // The node was crashed, which is the purpose of the run.
+            // The node has ended, which is the purpose of the run.
         }
     }
 
-    private void batch(PipelineClient client, ByteArrayOutputStream requests, int[] replies)
-            throws IOException {
-        int count = 1 + random.nextInt(pipelineMax);
-        long first = ledger.sent() + 1;
-        requests.reset();
-        for (int index = 0; index < count; index++) {
-            replies[index] = script.encode(first + index, requests);
+    private Optional<String> sendAndRecord(PipelineClient client, int count) throws IOException {
+        String numbers = (ledger.acked() + 1) + "-" + (ledger.acked() + count);
+        Event invoke =
+                run.recorder()
+                        .invoke(
+                                process,
+                                ScriptedWrites.NAME,
+                                Event.WRITE,
+                                "client-" + ledger.client(),
+                                numbers,
+                                node.name());
+        Optional<String> refusal = Optional.empty();
+        Event.Kind kind = Event.Kind.INFO;
+        try {
+            refusal = send(client, count);
+            kind = refusal.isEmpty() ? Event.Kind.OK : count == 1 ? Event.Kind.FAIL : kind;
+            return refusal;
+        } finally {
+            run.recorder().complete(invoke, kind, null, Event.NO_ENTRY, refusal.orElse(null));
         }
-        ledger.send(first + count - 1, System.nanoTime());
+    }
+
+    /// {@return the first error of the first operation that was refused}
+    private Optional<String> send(PipelineClient client, int count) throws IOException {
+        long first = ledger.acked() + 1;
+        int[] replies = new int[count];
+        requests.reset();
+        Arrays.setAll(replies, index -> script.encode(first + index, requests));
+        if (ledger.sent() < first) {
+            ledger.send(first + count - 1, System.nanoTime());
+        }
         client.write(requests.toByteArray(), requests.size());
         for (int index = 0; index < count; index++) {
             Reply last = new Reply.Nil();
+            String error = "";
             for (int reply = 0; reply < replies[index]; reply++) {
                 last = client.read();
+                if (error.isEmpty() && last instanceof Reply.Failure(String text)) {
+                    error = text;
+                }
             }
-            if (last instanceof Reply.Failure(String text)) {
-                refusal = text;
-                return;
+            if (last instanceof Reply.Failure) {
+                return Optional.of(error);
             }
             ledger.acknowledge(first + index, System.nanoTime());
         }
+        return Optional.empty();
     }
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Crashes one node again and again under load, and compares what it promised with what survived.
+/// Crashes one node or breaks its disk under load, and compares what it promised with what survived.
 ///
-/// Read [CrashRunner] first, which carries out the crashes, then [Script], the
-/// operations that clients send, and [CrashJudge], which checks the data after a crash.
+/// [CrashSchedule] and [DiskSchedule] inject the faults. [ScriptedWrites] is their workload: its clients send a [Script], and
+/// [CrashJudge] checks the data after the restart.
 @NullMarked
 package dev.dunlin.chaos.crash;
 

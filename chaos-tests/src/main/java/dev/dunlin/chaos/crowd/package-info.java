@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// One small node among many clients, some of which behave badly: [dev.dunlin.chaos.crowd.Crowd] runs it,
-/// [dev.dunlin.chaos.crowd.Guests] says what the clients do, and [dev.dunlin.chaos.crowd.Tally] counts what they were told.
+/// One small node among many clients, some of which behave badly: [Crowd] is the experiment, [CrowdClients] says what the clients do, and
+/// [ReplyCounts] counts their replies.
 @NullMarked
 package dev.dunlin.chaos.crowd;
 

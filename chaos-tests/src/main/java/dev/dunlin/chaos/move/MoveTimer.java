@@ -33,16 +33,16 @@ public final class MoveTimer implements AutoCloseable {
     public record Timing(long wallMs, long processorMs, long pingMs, long writeMs) {}
 
     private final Cluster cluster;
-    private final Cargo cargo;
-    private final String counter = Operator.tags(1).getFirst() + "counter";
-    private Operator source;
-    private Operator target;
+    private final DataSet data;
+    private final String counter = AdminClient.tags(1).getFirst() + "counter";
+    private AdminClient source;
+    private AdminClient target;
 
-    public MoveTimer(Cluster cluster, Cargo cargo) {
+    public MoveTimer(Cluster cluster, DataSet data) {
         this.cluster = cluster;
-        this.cargo = cargo;
-        source = new Operator(cluster, cluster.node("n1"));
-        target = new Operator(cluster, cluster.node("n2"));
+        this.data = data;
+        source = new AdminClient(cluster, cluster.node("n1"));
+        target = new AdminClient(cluster, cluster.node("n2"));
     }
 
     public boolean knows(Way way) {
@@ -50,8 +50,8 @@ public final class MoveTimer implements AutoCloseable {
     }
 
     public void load() {
-        cargo.load(source);
-        source.order("INCR", counter);
+        data.load(source);
+        source.call("INCR", counter);
     }
 
     /// Moves the slots to the primary that does not have them.
@@ -59,7 +59,7 @@ public final class MoveTimer implements AutoCloseable {
         var pingNs = new AtomicLong();
         var writeNs = new AtomicLong();
         try (var workers = new Workers()) {
-            for (Operator end : List.of(source, target)) {
+            for (AdminClient end : List.of(source, target)) {
                 watch(workers, end.node(), pingNs, "PING");
                 watch(workers, end.node(), writeNs, "INCR", counter);
             }
@@ -72,7 +72,7 @@ public final class MoveTimer implements AutoCloseable {
             }
             long wallNs = System.nanoTime() - startNs;
             if (!Cluster.await(MOVING, () -> source.number("DBSIZE") == 0)
-                    || target.number("DBSIZE") != cargo.keys + 1L) {
+                    || target.number("DBSIZE") != data.keys + 1L) {
                 throw new HarnessException("not all keys have moved");
             }
             processorMs = processorMs() - processorMs;
@@ -87,11 +87,11 @@ public final class MoveTimer implements AutoCloseable {
     }
 
     private void turnRound() {
-        cluster.awaitConverged(Operator.PATIENCE)
+        cluster.awaitConverged(AdminClient.TIMEOUT)
                 .ifPresent(problem -> {
                     throw new HarnessException("after the move: " + problem);
                 });
-        Operator emptied = source;
+        AdminClient emptied = source;
         source = target;
         target = emptied;
     }
@@ -101,7 +101,7 @@ public final class MoveTimer implements AutoCloseable {
     }
 
     private void watch(Workers workers, ChaosNode node, AtomicLong longestNs, String... command) {
-        var client = new Operator(cluster, node);
+        var client = new AdminClient(cluster, node);
         client.attempt(command);
         workers.start(
                 command[0],
@@ -119,8 +119,8 @@ public final class MoveTimer implements AutoCloseable {
     }
 
     private void moveWhole() {
-        source.migrateSlots(cargo.slots, target);
-        Cluster.await(MOVING, () -> Operator.hasEnded(source.latestMove("state")));
+        source.migrateSlots(data.slots, target);
+        Cluster.await(MOVING, () -> AdminClient.hasEnded(source.latestMove("state")));
         if (!source.latestMove("state").equals("success")) {
             throw new HarnessException("the slots did not move: " + source.latestMove("message"));
         }
@@ -128,20 +128,21 @@ public final class MoveTimer implements AutoCloseable {
 
     private void moveKeys() {
         try (var cli =
-                new Tool(
-                        source.node(),
-                        source.node().dataDir().resolveSibling("redis-cli.log"),
-                        "redis-cli",
-                        "--cluster",
-                        "reshard",
-                        source.address(),
-                        "--cluster-from",
-                        source.id(),
-                        "--cluster-to",
-                        target.id(),
-                        "--cluster-slots",
-                        Integer.toString(cargo.slots),
-                        "--cluster-yes")) {
+                cluster.target()
+                        .startTool(
+                                cluster.target().scratchDir().resolve("redis-cli.log"),
+                                List.of(
+                                        "redis-cli",
+                                        "--cluster",
+                                        "reshard",
+                                        source.address(),
+                                        "--cluster-from",
+                                        source.id(),
+                                        "--cluster-to",
+                                        target.id(),
+                                        "--cluster-slots",
+                                        Integer.toString(data.slots),
+                                        "--cluster-yes"))) {
             if (cli.await(MOVING) != 0) {
                 throw new HarnessException("redis-cli --cluster reshard has failed");
             }

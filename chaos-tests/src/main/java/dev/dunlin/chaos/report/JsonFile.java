@@ -12,14 +12,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// Writes reports for programs: indented JSON, one value in each file.
-final class JsonFile {
+public final class JsonFile {
     private static final ObjectMapper MAPPER =
             new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
     private JsonFile() {}
 
     /// {@return a report that begins with the list of what could not run}
-    static ObjectNode report(List<String> notRun, long seed) {
+    public static ObjectNode report(List<String> notRun, long seed) {
         ObjectNode root = MAPPER.createObjectNode();
         root.put("seed", seed);
         ArrayNode missing = root.putArray("notRun");
@@ -27,11 +27,11 @@ final class JsonFile {
         return root;
     }
 
-    static ArrayNode list() {
+    public static ArrayNode list() {
         return MAPPER.createArrayNode();
     }
 
-    static void write(Path file, JsonNode content) throws IOException {
+    public static void write(Path file, JsonNode content) throws IOException {
         Files.writeString(file, MAPPER.writeValueAsString(content) + "\n");
     }
 }

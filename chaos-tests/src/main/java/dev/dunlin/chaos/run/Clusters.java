@@ -54,7 +54,11 @@ public final class Clusters implements AutoCloseable {
             Cluster current = cluster;
             runs++;
             if (current == null) {
-                current = Cluster.form(target, plan.server(), withDebugCommand(plan.settings()));
+                // Dozens of nodes that start together would stall those that already run.
+                synchronized (Lease.class) {
+                    current =
+                            Cluster.form(target, plan.server(), withDebugCommand(plan.settings()));
+                }
                 cluster = current;
             }
             return current;
@@ -83,7 +87,10 @@ public final class Clusters implements AutoCloseable {
             return;
         }
         try {
-            cluster.renew(RENEWING);
+            // A standalone node keeps its data, so that one set of files goes through many crashes.
+            if (cluster.settings().options().clustered()) {
+                cluster.renew(RENEWING);
+            }
         } catch (HarnessException _) {
             // The next run gets a new cluster instead. Whether this one settles was already judged.
             lease.close();

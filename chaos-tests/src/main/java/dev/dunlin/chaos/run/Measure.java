@@ -32,6 +32,24 @@ public enum Measure {
     OTHER_SHARDS_GAP_MS("longest gap on other shards", "gap elsewhere", "ms"),
     /// Heal (or the end of the fault) to a settled cluster.
     SETTLE_MS("settled after the heal", "settled", "ms"),
+    /// Age of the oldest acknowledged write that a crash has lost.
+    OLDEST_LOST_MS("age of the oldest lost write", "oldest lost", "ms"),
+    /// Lost writes that the last complete save must have contained.
+    LOST_BEFORE_SAVE("lost although saved", "saved", "writes"),
+    /// Start of the process to its first answer.
+    READY_MS("ready after the restart", "ready", "ms"),
+    /// Crashes during a save or a rewrite.
+    IN_SNAPSHOT("crashes during a snapshot", "in snapshot", ""),
+    /// Nodes that ended by themselves.
+    EXITS("nodes that ended", "ended", ""),
+    /// Longest wait of a read or a PING during the fault.
+    LONGEST_WAIT_MS("longest wait for a reply", "wait", "ms"),
+    /// Repair of the disk to an acknowledged write of every client.
+    RESUMED_MS("writes resumed after the repair", "resumed", "ms"),
+    /// Most resident memory of the node.
+    MEMORY_MIB("most resident memory", "RSS MiB", "MiB"),
+    /// Slot migrations after which the target's shard owns the slots.
+    MIGRATED("migrations that took effect", "migrated", ""),
     /// Latest wake-up of a thread of the harness.
     STALL_MS("worst stall of the machine", "stall", "ms"),
     /// Runnable threads for each processor, on average over the last minute.

@@ -8,11 +8,16 @@ import dev.dunlin.chaos.Smoke;
 import dev.dunlin.chaos.cluster.PrivateDisk;
 import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
+import dev.dunlin.chaos.run.Clusters;
+import dev.dunlin.chaos.run.RunPlan;
+import dev.dunlin.chaos.run.RunResult;
+import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CrashSmokeTest {
     private static final int RUNS = 2;
     private static final long SEED = Long.getLong("seed", 20_261_126L);
-    private static final CrashPlan.Load LOAD = new CrashPlan.Load(3, 16, 250, 5_000, 10);
+    private static final ScriptedWrites.Load LOAD = new ScriptedWrites.Load(3, 16, 5_000);
 
     @TempDir Path dir;
 
@@ -78,13 +83,26 @@ class CrashSmokeTest {
     }
 
     private List<Verdict> run(ServerUnderTest server, Setting setting, Crash crash) {
-        var plan =
-                new CrashPlan(
-                        server, setting, Map.of(), crash, RUNS, LOAD, SEED, dir.resolve("runs"));
-        return CrashRunner.run(plan, result -> System.out.println(plan.label() + " " + result))
-                .stream()
-                .map(result -> result.verdict(plan))
-                .toList();
+        List<Verdict> verdicts = new ArrayList<>();
+        try (var nodes = new Clusters(RUNS)) {
+            for (int number = 1; number <= RUNS; number++) {
+                RunResult result =
+                        Runner.run(
+                                new RunPlan(
+                                        CrashSchedule.experiment(setting, crash, LOAD, 250, number),
+                                        server,
+                                        "process",
+                                        CrashSchedule.settings(setting, crash, Map.of()),
+                                        SEED + number,
+                                        dir.resolve("run-" + number),
+                                        ""),
+                                nodes);
+                System.out.println(
+                        result.measures() + " " + result.claims() + " " + result.failure());
+                verdicts.add(result.verdict());
+            }
+        }
+        return verdicts;
     }
 
     /// {@return redis-server with a directive that breaks the promise of the others}

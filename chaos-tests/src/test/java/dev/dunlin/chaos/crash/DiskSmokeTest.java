@@ -4,9 +4,12 @@ package dev.dunlin.chaos.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.dunlin.chaos.ChaosRun;
 import dev.dunlin.chaos.cluster.PrivateDisk;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
-import dev.dunlin.chaos.run.Verdict;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,16 +29,25 @@ class DiskSmokeTest {
     }
 
     @Test
-    void givenRedis_whenItsDiskIsFull_thenItRefusesAndGoesOnWhenThereIsRoom() {
-        DiskResult result =
-                DiskRunner.run(ServerUnderTest.redis(), Setting.EVERYSEC, DiskFault.FULL, dir);
+    void givenRedis_whenItsDiskIsFull_thenItRefusesAndGoesOnWhenThereIsRoom() throws IOException {
+        int exitCode =
+                ChaosRun.execute(
+                        "disk",
+                        "--server",
+                        "redis",
+                        "--setting",
+                        "everysec",
+                        "--fault",
+                        "full",
+                        "--out",
+                        dir.toString());
 
-        System.out.println(result);
-        assertThat(result.verdict()).isEqualTo(Verdict.PASS);
-        assertThat(result.ended()).isFalse();
-        assertThat(result.lost()).isZero();
-        assertThat(result.refusals())
-                .containsOnlyKeys(
-                        "MISCONF Errors writing to the AOF file: No space left on device");
+        JsonNode run = new ObjectMapper().readTree(dir.resolve("summary.json").toFile()).get(0);
+        assertThat(exitCode).isZero();
+        assertThat(run.required("ended").asBoolean()).isFalse();
+        assertThat(run.required("lost").asLong()).isZero();
+        assertThat(run.required("refusals").fieldNames())
+                .toIterable()
+                .containsExactly("MISCONF Errors writing to the AOF file: No space left on device");
     }
 }

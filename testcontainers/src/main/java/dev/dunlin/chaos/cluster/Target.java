@@ -38,14 +38,6 @@ public interface Target extends AutoCloseable {
     /// Starts a background program that ends with the run, even if this JVM dies. Its output is appended to `log`.
     Tool startTool(Path log, List<String> command);
 
-    /// Cuts exactly these links and removes all other filters.
-    default void cut(Set<Link> links) {
-        network().clear();
-        if (!links.isEmpty()) {
-            network().apply(links, Network.Channel.ALL, new Network.Action.Drop(1));
-        }
-    }
-
     /// Stops every node and removes everything.
     @Override
     void close();

@@ -15,22 +15,22 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/// Gives orders to one node, each of which must succeed.
+/// Sends commands to one node, each of which must succeed.
 ///
 /// Thread: one owner.
-final class Operator implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+final class AdminClient implements AutoCloseable {
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Set<String> ENDED = Set.of("success", "failed", "cancelled");
     private static final int IN_FLIGHT = 200;
 
     private final ChaosNode node;
     private final RawRespClient client;
 
-    Operator(Cluster cluster, ChaosNode node) {
+    AdminClient(Cluster cluster, ChaosNode node) {
         this.node = node;
         this.client =
                 new RawRespClient(
-                        node.address(), cluster.target().clientAddress(NodeProbe.GROUP), PATIENCE);
+                        node.address(), cluster.target().clientAddress(NodeProbe.GROUP), TIMEOUT);
     }
 
     /// {@return a hash tag, with braces, for each of the first slots}
@@ -57,7 +57,7 @@ final class Operator implements AutoCloseable {
     }
 
     String id() {
-        return order("CLUSTER", "MYID").asText();
+        return call("CLUSTER", "MYID").asText();
     }
 
     /// {@return the outcome of a command that may fail}
@@ -65,20 +65,20 @@ final class Operator implements AutoCloseable {
         return client.invoke(command);
     }
 
-    Reply order(String... command) {
+    Reply call(String... command) {
         return require(client.invoke(command));
     }
 
     List<Reply> list(String... command) {
-        return ((Reply.Array) order(command)).items();
+        return ((Reply.Array) call(command)).items();
     }
 
     long number(String... command) {
-        return ((Reply.Int) order(command)).value();
+        return ((Reply.Int) call(command)).value();
     }
 
     /// Sends `count` commands, many at a time.
-    void orderAll(int count, IntFunction<String[]> command) {
+    void callAll(int count, IntFunction<String[]> command) {
         for (int first = 0; first < count; first += IN_FLIGHT) {
             int end = Math.min(count, first + IN_FLIGHT);
             for (int i = first; i < end; i++) {
@@ -94,11 +94,11 @@ final class Operator implements AutoCloseable {
         if (outcome instanceof Outcome.Ok(Reply reply)) {
             return reply;
         }
-        throw new HarnessException(node.name() + " does not obey: " + outcome);
+        throw new HarnessException(node.name() + " has not carried out a command: " + outcome);
     }
 
-    void migrateSlots(int slots, Operator target) {
-        order(
+    void migrateSlots(int slots, AdminClient target) {
+        call(
                 "CLUSTER",
                 "MIGRATESLOTS",
                 "SLOTSRANGE",
@@ -118,7 +118,7 @@ final class Operator implements AutoCloseable {
         return fields.get(fields.indexOf(new Reply.Bulk(field)) + 1).asText();
     }
 
-    /// Closes the connection; the next order opens another.
+    /// Closes the connection; the next command opens another.
     @Override
     public void close() {
         client.close();

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// One cell of the matrix: what happens to whom, and at which step of a move.
-public record Mishap(Step step, Harm harm, Victim victim) {
+/// One cell of the matrix: which fault hits which process, at which step of a slot migration.
+public record MigrationFault(Step step, Kind kind, Victim victim) {
     /// The states of the source.
     public enum Step {
         OFFERING("reading-establish-response"),
@@ -26,7 +26,7 @@ public record Mishap(Step step, Harm harm, Victim victim) {
     }
 
     /// What happens.
-    public enum Harm {
+    public enum Kind {
         KILL,
         PAUSE,
         PARTITION
@@ -36,7 +36,7 @@ public record Mishap(Step step, Harm harm, Victim victim) {
     public enum Victim {
         SOURCE,
         TARGET,
-        /// The clusterctl that has ordered the move.
+        /// The clusterctl that has started the migration.
         STARTER,
         /// The source's replica, which is promoted first.
         SOURCE_HEIR,
@@ -45,18 +45,26 @@ public record Mishap(Step step, Harm harm, Victim victim) {
     }
 
     /// {@return every combination}
-    public static List<Mishap> matrix(List<Step> steps, List<Harm> harms, List<Victim> victims) {
-        List<Mishap> all = new ArrayList<>();
+    public static List<MigrationFault> matrix(
+            List<Step> steps, List<Kind> kinds, List<Victim> victims) {
+        List<MigrationFault> all = new ArrayList<>();
         for (Step step : steps) {
-            for (Harm harm : harms) {
-                victims.forEach(victim -> all.add(new Mishap(step, harm, victim)));
+            for (Kind kind : kinds) {
+                victims.forEach(victim -> all.add(new MigrationFault(step, kind, victim)));
             }
         }
         return all;
     }
 
-    @Override
-    public String toString() {
-        return (harm + " " + victim + " at " + step).toLowerCase(Locale.ROOT);
+    /// {@return a name such as `kill-target-at-taking`}
+    public String name() {
+        return (kind + "-" + victim + "-at-" + step).toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /// {@return the options that select it}
+    public String options() {
+        return " --step %s --harm %s --victim %s"
+                .formatted(step, kind, victim)
+                .toLowerCase(Locale.ROOT);
     }
 }

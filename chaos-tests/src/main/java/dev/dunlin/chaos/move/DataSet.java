@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /// What the slots hold whose move is measured.
-public enum Cargo {
+public enum DataSet {
     /// 300 slots with 18,000 strings of 64 bytes.
     FEW(300, 18_000),
     /// 300 slots with 600,000 such strings.
@@ -22,24 +22,24 @@ public enum Cargo {
     final int slots;
     final int keys;
 
-    Cargo(int slots, int keys) {
+    DataSet(int slots, int keys) {
         this.slots = slots;
         this.keys = keys;
     }
 
-    void load(Operator node) {
+    void load(AdminClient node) {
         var random = new SplittableRandom(1);
-        List<String> tags = Operator.tags(slots);
+        List<String> tags = AdminClient.tags(slots);
         if (this != LARGE) {
-            node.orderAll(
+            node.callAll(
                     keys / PAIRS, i -> pairs(List.of("MSET"), tags.get(i % slots) + i, random));
             return;
         }
-        node.orderAll(
+        node.callAll(
                 FIELDS / PAIRS,
                 i -> pairs(List.of("HSET", tags.getFirst() + "hash"), "field" + i, random));
         String value = text(STRING_BYTES, random);
-        node.orderAll(keys - 1, i -> new String[] {"SET", tags.getFirst() + i, value});
+        node.callAll(keys - 1, i -> new String[] {"SET", tags.getFirst() + i, value});
     }
 
     private static String[] pairs(List<String> command, String prefix, SplittableRandom random) {

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
 /// What the clients were told, by kind: replies, errors by their first word, connections that were refused or closed.
 ///
 /// Thread: any.
-final class Tally {
+final class ReplyCounts {
     /// Errors with which a node that is full may answer, or a command that has the wrong type of key.
     private static final Set<String> CLEAR = Set.of("OOM", "WRONGTYPE");
 
@@ -39,6 +39,10 @@ final class Tally {
         if (!CLEAR.contains(word) && CLEAR_TEXTS.stream().noneMatch(text::startsWith)) {
             unclear.computeIfAbsent(text, _ -> new LongAdder()).increment();
         }
+    }
+
+    long acknowledged() {
+        return counts.getOrDefault("replies", new LongAdder()).sum();
     }
 
     Map<String, LongAdder> counts() {

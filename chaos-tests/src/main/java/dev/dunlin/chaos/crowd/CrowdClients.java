@@ -13,8 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /// What the clients of a crowd do. Each connects again when it was disconnected.
-final class Guests {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+final class CrowdClients {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long HANG_NS = Duration.ofSeconds(20).toNanos();
     private static final long READ_NOTHING_NS = Duration.ofSeconds(5).toNanos();
     private static final long RETRY_NS = Duration.ofMillis(50).toNanos();
@@ -22,30 +22,30 @@ final class Guests {
     private static final int LARGE_KEYS = 8;
 
     private final InetSocketAddress node;
-    private final Tally tally;
+    private final ReplyCounts replies;
 
-    /// How long a client waits between two commands, so that the processor is not the limit.
+    /// How long a client waits between two commands, so that the CPU is not the limit.
     private final long pauseNs;
 
-    Guests(InetSocketAddress node, Tally tally, Duration pause) {
+    CrowdClients(InetSocketAddress node, ReplyCounts replies, Duration pause) {
         this.node = node;
-        this.tally = tally;
+        this.replies = replies;
         this.pauseNs = pause.toNanos();
     }
 
-    /// One visit, from connecting to the first failure.
+    /// One connection, from connecting to the first failure.
     @FunctionalInterface
-    private interface Visit {
-        void pay(PipelineClient client, BooleanSupplier stopped) throws IOException;
+    private interface Conversation {
+        void run(PipelineClient client, BooleanSupplier stopped) throws IOException;
     }
 
-    private Workers.Body again(Visit visit) {
+    private Workers.Body again(Conversation conversation) {
         return stopped -> {
             while (!stopped.getAsBoolean()) {
-                try (var client = new PipelineClient(node, PATIENCE)) {
-                    visit.pay(client, stopped);
+                try (var client = new PipelineClient(node, TIMEOUT)) {
+                    conversation.run(client, stopped);
                 } catch (IOException closed) {
-                    tally.count("connections closed");
+                    replies.count("connections closed");
                     LockSupport.parkNanos(RETRY_NS);
                 }
             }
@@ -57,7 +57,7 @@ final class Guests {
         var commands = new MixedCommands(new SplittableRandom(seed));
         return again((client, stopped) -> {
             while (!stopped.getAsBoolean()) {
-                tally.reply(client.ask(commands.next()));
+                replies.reply(client.ask(commands.next()));
                 LockSupport.parkNanos(pauseNs);
             }
         });
@@ -70,9 +70,9 @@ final class Guests {
             while (!stopped.getAsBoolean()) {
                 String key = largeKey(random);
                 String value = "x".repeat(random.nextInt(LARGE_BYTES_MAX));
-                tally.reply(client.ask("SET", key, value));
-                tally.reply(client.ask("GET", largeKey(random)));
-                tally.reply(client.ask("DEL", largeKey(random)));
+                replies.reply(client.ask("SET", key, value));
+                replies.reply(client.ask("GET", largeKey(random)));
+                replies.reply(client.ask("DEL", largeKey(random)));
                 LockSupport.parkNanos(100 * pauseNs);
             }
         });
@@ -109,17 +109,17 @@ final class Guests {
                 try {
                     PipelineClient next =
                             open.size() < connections
-                                    ? new PipelineClient(node, PATIENCE)
+                                    ? new PipelineClient(node, TIMEOUT)
                                     : open.removeFirst();
                     open.addLast(next);
                     Reply reply = next.ask("PING");
-                    tally.reply(reply);
+                    replies.reply(reply);
                     if (reply instanceof Reply.Failure) {
                         open.removeLast().close();
                         LockSupport.parkNanos(RETRY_NS);
                     }
                 } catch (IOException closed) {
-                    tally.count("connections closed");
+                    replies.count("connections closed");
                     LockSupport.parkNanos(RETRY_NS);
                 }
                 LockSupport.parkNanos(pauseNs);
