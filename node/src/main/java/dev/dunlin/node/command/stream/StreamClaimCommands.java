@@ -296,7 +296,8 @@ public final class StreamClaimCommands {
                 at = groups.seekGroup(group, id.ms(), id.seq());
                 continue;
             }
-            if (ctx.nowMs() - groups.deliveredMs(delivery) >= minIdleMs) {
+            // The idle time is negative if the clock has gone back since the delivery.
+            if (minIdleMs == 0 || ctx.nowMs() - groups.deliveredMs(delivery) >= minIdleMs) {
                 groups.delivered(
                         delivery, ctx.nowMs(), groups.deliveries(delivery) + (justIds ? 0 : 1));
                 byte[] idText = StreamId.text(id.ms(), id.seq());

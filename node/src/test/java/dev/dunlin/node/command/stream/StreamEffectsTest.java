@@ -57,6 +57,20 @@ class StreamEffectsTest {
     }
 
     @Test
+    void givenTheClockHasGoneBackSinceADelivery_whenClaimedWithoutIdleTime_thenItIsClaimed() {
+        harness.call(client, "XADD", "s", "1-1", "f", "v");
+        harness.call(client, "XGROUP", "CREATE", "s", "g", "0");
+        harness.call(client, "XREADGROUP", "GROUP", "g", "c", "STREAMS", "s", ">");
+        harness.nowMs -= 60_000;
+
+        assertThat(logOf("XAUTOCLAIM", "s", "g", "c", "1", "0")).isEmpty();
+        assertThat(logOf("XAUTOCLAIM", "s", "g", "c", "0", "0"))
+                .singleElement()
+                .asString()
+                .startsWith("0: XCLAIM s g c 0 1-1");
+    }
+
+    @Test
     void givenEntriesReadByAGroup_whenLogged_thenTheDeliveriesAreLogged() {
         long now = harness.nowMs;
         harness.call(client, "XADD", "s", "1-1", "f", "v");
