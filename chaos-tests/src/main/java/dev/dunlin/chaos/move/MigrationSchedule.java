@@ -163,7 +163,7 @@ public final class MigrationSchedule implements Schedule {
                                 return true;
                             });
             run.nemesis().inject(halt);
-            migrateUntilStep(run, source, shards.other().primary());
+            migrateUntilStep(run, source, shards.other());
             fault =
                     switch (cell.victim()) {
                         case SOURCE -> faultOf(run, source.node());
@@ -202,9 +202,13 @@ public final class MigrationSchedule implements Schedule {
         source.call("DEBUG", HALT, "off");
     }
 
-    private void migrateUntilStep(RunContext run, AdminClient source, AdminClient target) {
+    private void migrateUntilStep(RunContext run, AdminClient source, MigrationShards.Shard other) {
+        AdminClient target = other.primary();
         String earlier = source.latestMove("name");
         if (cell.victim() == MigrationFault.Victim.STARTER) {
+            // clusterctl refuses a target that is full, so the limit is lifted until the migration
+            // has begun.
+            other.members().forEach(node -> node.call("CONFIG", "SET", "maxmemory", "0"));
             // In a new directory, because the journal of a killed clusterctl would stop the next
             // one.
             Path state =
@@ -236,6 +240,10 @@ public final class MigrationSchedule implements Schedule {
         require(
                 Cluster.await(SETTLING, () -> !source.latestMove("name").equals(earlier)),
                 "the migration does not begin");
+        if (clusterctl != null) {
+            String limit = requireNonNull(run.plan().settings().directives().get("maxmemory"));
+            other.members().forEach(node -> node.call("CONFIG", "SET", "maxmemory", limit));
+        }
         // A migration that halts while clients wait gives up soon, and a busy machine may poll too
         // late.
         require(
