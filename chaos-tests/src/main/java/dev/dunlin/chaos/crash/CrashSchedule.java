@@ -2,6 +2,7 @@
 package dev.dunlin.chaos.crash;
 
 import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.NodeProbe;
@@ -80,7 +81,7 @@ public final class CrashSchedule implements Schedule {
         Duration length = Duration.ofMillis(run.random().nextLong(LOAD_MS_MIN, loadMsMax));
         try (NodeProbe probe = run.cluster().probe(node, ScriptedWrites.TIMEOUT)) {
             if (setting.background() == Setting.Background.NONE) {
-                RunContext.pass(length);
+                Cluster.pass(length);
             } else {
                 repeatSnapshots(probe, length, run.random().split());
             }
@@ -110,7 +111,7 @@ public final class CrashSchedule implements Schedule {
                 }
                 begun = null;
             }
-            RunContext.pass(Duration.ofMillis(1 + random.nextInt(10)));
+            Cluster.pass(Duration.ofMillis(1 + random.nextInt(10)));
         }
     }
 

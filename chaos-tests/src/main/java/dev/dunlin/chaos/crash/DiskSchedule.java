@@ -4,6 +4,7 @@ package dev.dunlin.chaos.crash;
 import dev.dunlin.chaos.client.PipelineClient;
 import dev.dunlin.chaos.client.Reply;
 import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.nemesis.Fault;
 import dev.dunlin.chaos.nemesis.ProcessFaults;
@@ -64,7 +65,7 @@ public final class DiskSchedule implements Schedule {
     public void play(RunContext run) {
         ChaosNode node = run.cluster().nodes().getFirst();
         Fault fault = type.of(run.cluster(), node);
-        RunContext.pass(BEFORE);
+        Cluster.pass(BEFORE);
         run.nemesis().inject(fault);
         // On another thread, because a read may wait for the disk.
         CompletableFuture<?> thaw =
@@ -83,7 +84,7 @@ public final class DiskSchedule implements Schedule {
                 // Otherwise the kill may take the last writes, whatever the fault did.
                 run.traffic().stopAll();
                 // `everysec` promises that a write is on disk after a second; wait for two.
-                RunContext.pass(Duration.ofSeconds(2));
+                Cluster.pass(Duration.ofSeconds(2));
             }
         }
         ended = !node.isRunning();
@@ -104,7 +105,7 @@ public final class DiskSchedule implements Schedule {
                 if (reader.ask("PING") instanceof Reply.Failure(String text)) {
                     writes.refusals.merge(text, 1, Integer::sum);
                 }
-                RunContext.pass(Duration.ofMillis(5));
+                Cluster.pass(Duration.ofMillis(5));
             }
         } catch (IOException _) {
             // The node has ended; the caller checks for that.

@@ -4,6 +4,7 @@ package dev.dunlin.chaos.crash;
 import dev.dunlin.chaos.client.PipelineClient;
 import dev.dunlin.chaos.client.Reply;
 import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.history.Event;
 import dev.dunlin.chaos.history.Recorder;
 import dev.dunlin.chaos.run.RunContext;
@@ -68,7 +69,7 @@ final class Writer implements Workers.Body {
                     if (load.pipelineMax() > 1) {
                         return;
                     }
-                    RunContext.pass(RETRY);
+                    Cluster.pass(RETRY);
                 }
             }
         } catch (IOException _) {

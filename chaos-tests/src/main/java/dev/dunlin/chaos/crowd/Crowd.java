@@ -4,6 +4,7 @@ package dev.dunlin.chaos.crowd;
 import dev.dunlin.chaos.client.PipelineClient;
 import dev.dunlin.chaos.client.Reply;
 import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.history.History;
@@ -170,7 +171,7 @@ public final class Crowd implements Workload {
                                         memoryBytes / MIB,
                                         replies.counts()));
             }
-            RunContext.pass(PING_INTERVAL);
+            Cluster.pass(PING_INTERVAL);
         }
     }
 

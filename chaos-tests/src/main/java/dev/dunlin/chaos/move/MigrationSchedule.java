@@ -184,13 +184,13 @@ public final class MigrationSchedule implements Schedule {
             helper.start(
                     "continue",
                     _ -> {
-                        RunContext.pass(lead);
+                        Cluster.pass(lead);
                         run.nemesis().heal(halt);
                     });
-            RunContext.pass(Duration.ofNanos(run.random().nextLong(8_000_000)));
+            Cluster.pass(Duration.ofNanos(run.random().nextLong(8_000_000)));
             run.nemesis().inject(fault);
             // Half of the killed nodes stay down until their replica can have taken over.
-            RunContext.pass(
+            Cluster.pass(
                     cell.kind() == MigrationFault.Kind.KILL
                             ? run.nodeTimeouts(run.random().nextInt(2))
                             : outage);

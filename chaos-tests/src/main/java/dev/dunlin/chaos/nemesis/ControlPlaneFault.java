@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.nemesis;
 
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.Tool;
 import java.io.IOException;
@@ -30,6 +31,8 @@ final class ControlPlaneFault {
 
     /// The exit codes of clusterctl for a workflow that is done, has failed, or was cancelled.
     private static final Set<Integer> ENDED = Set.of(0, 1, 8);
+
+    private static final int TIMED_OUT = -1;
 
     private final FaultContext context;
     private final Path home;
@@ -94,7 +97,7 @@ final class ControlPlaneFault {
                     find(WORKFLOW, log)
                             .orElseThrow(() ->
                                     new NotInjectedException(
-                                            "the reshard was refused: " + summary(log)));
+                                            "the reshard did not start: " + summary(log)));
             Deadline.sleep(context.random.nextLong(1500));
             controlPlane.signal("KILL");
             interrupted = !migration.hasMoved(context.admin);
@@ -157,7 +160,7 @@ final class ControlPlaneFault {
                         "clusterctl",
                         Stream.concat(Stream.of(arguments), Stream.of("--server", server))
                                 .toArray(String[]::new))) {
-            return tool.await(limit);
+            return Cluster.await(limit, () -> !tool.isAlive()) ? tool.await(limit) : TIMED_OUT;
         }
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.nemesis;
 
-import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.history.Event;
 import dev.dunlin.chaos.history.Recorder;
 import java.util.Collections;
@@ -21,8 +20,7 @@ public final class Nemesis {
     private final AtomicInteger count = new AtomicInteger();
     private final Map<Fault, Integer> active = Collections.synchronizedMap(new LinkedHashMap<>());
 
-    /// A nemesis of this cluster.
-    public Nemesis(Cluster cluster, Recorder recorder) {
+    public Nemesis(Recorder recorder) {
         this.recorder = recorder;
     }
 

@@ -3,7 +3,6 @@ package dev.dunlin.chaos.run;
 
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
-import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.HashSlot;
 import dev.dunlin.chaos.history.Recorder;
 import dev.dunlin.chaos.nemesis.Nemesis;
@@ -51,15 +50,5 @@ public record RunContext(
     /// {@return a multiple of the node timeout}
     public Duration nodeTimeouts(double count) {
         return Duration.ofMillis((long) (count * plan.settings().nodeTimeoutMs()));
-    }
-
-    /// Waits while the experiment goes on.
-    public static void pass(Duration duration) {
-        try {
-            Thread.sleep(duration);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new HarnessException("interrupted during the experiment", e);
-        }
     }
 }

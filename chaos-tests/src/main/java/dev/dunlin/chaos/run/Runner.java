@@ -9,6 +9,7 @@ import dev.dunlin.chaos.history.History;
 import dev.dunlin.chaos.history.HistoryHeader;
 import dev.dunlin.chaos.history.Recorder;
 import dev.dunlin.chaos.nemesis.Nemesis;
+import dev.dunlin.chaos.nemesis.NotHealedException;
 import dev.dunlin.chaos.traffic.RoleObserver;
 import dev.dunlin.chaos.traffic.StallMeter;
 import dev.dunlin.chaos.traffic.Workers;
@@ -91,13 +92,12 @@ public final class Runner {
                     new RunContext(
                             plan,
                             cluster,
-                            new Nemesis(cluster, recorder),
+                            new Nemesis(recorder),
                             recorder,
                             traffic,
                             new SplittableRandom(plan.seed()),
                             ConcurrentHashMap.newKeySet());
-            play(run);
-            unsettled = cluster.awaitConverged(run.settleLimit());
+            unsettled = play(run).or(() -> cluster.awaitConverged(run.settleLimit()));
             recorder.record(
                     Event.OBSERVER,
                     Event.Kind.INFO,
@@ -135,17 +135,21 @@ public final class Runner {
                 plan, List.copyOf(claims), evidence.measures(), evidence, null, ms(startNs));
     }
 
-    private static void play(RunContext run) {
+    /// {@return why a fault could not be healed; empty if all were}
+    private static Optional<String> play(RunContext run) {
         // Both groups need an address before a partition can name them.
         run.cluster().target().clientAddress(RunContext.GROUP_A);
         run.cluster().target().clientAddress(RunContext.GROUP_B);
         run.plan().experiment().workloads().forEach(workload -> workload.start(run));
         try {
             run.plan().experiment().schedule().play(run);
-        } finally {
             run.nemesis().healAll();
+            return Optional.empty();
+        } catch (NotHealedException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        } finally {
+            run.traffic().stopAll();
         }
-        run.traffic().stopAll();
     }
 
     static Claim trafficFlowed(List<Workload> workloads, History history) {

@@ -3,6 +3,7 @@ package dev.dunlin.chaos.scenario;
 
 import dev.dunlin.chaos.cluster.Capability;
 import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.Link;
 import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.history.Operation;
@@ -127,7 +128,7 @@ final class IsolatePrimaryWithClient implements Scenario {
             Witness.overwrite(stage, probes);
         }
         long elapsedMs = (stage.recorder().nowNs() - cut.startNs()) / 1_000_000;
-        RunContext.pass(
+        Cluster.pass(
                 stage.nodeTimeouts(3).minusMillis(elapsedMs).isNegative()
                         ? stage.nodeTimeouts(0.5)
                         : stage.nodeTimeouts(3).minusMillis(elapsedMs));

@@ -2,11 +2,11 @@
 package dev.dunlin.chaos.scenario;
 
 import dev.dunlin.chaos.cluster.Capability;
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.nemesis.Fault;
 import dev.dunlin.chaos.nemesis.Nemesis;
 import dev.dunlin.chaos.nemesis.ProcessFaults;
 import dev.dunlin.chaos.run.Claim;
-import dev.dunlin.chaos.run.RunContext;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -50,7 +50,7 @@ final class KillPrimary implements Scenario {
         Nemesis.Completion kill = stage.nemesis().inject(fault);
         stage.nemesis().abandon(fault);
         long promotedNs = stage.awaitPromotion(probes);
-        RunContext.pass(Duration.ofSeconds(1));
+        Cluster.pass(Duration.ofSeconds(1));
         return new FaultWindow(
                 stage.primary().name(),
                 kill.startNs(),

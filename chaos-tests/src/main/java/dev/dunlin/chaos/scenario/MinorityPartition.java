@@ -3,6 +3,7 @@ package dev.dunlin.chaos.scenario;
 
 import dev.dunlin.chaos.cluster.Capability;
 import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.nemesis.Grudge;
 import dev.dunlin.chaos.nemesis.Nemesis;
 import dev.dunlin.chaos.nemesis.NetworkFaults;
@@ -61,7 +62,7 @@ final class MinorityPartition implements Scenario {
                         shard.stream().map(ChaosNode::name).collect(Collectors.joining(",")),
                         Grudge.isolate(island, rest));
         Nemesis.Completion cut = stage.nemesis().inject(fault);
-        RunContext.pass(stage.nodeTimeouts(3));
+        Cluster.pass(stage.nodeTimeouts(3));
         Nemesis.Completion heal = stage.nemesis().heal(fault);
         stage.awaitSettled();
         return new FaultWindow(

@@ -3,6 +3,7 @@ package dev.dunlin.chaos.scenario;
 
 import dev.dunlin.chaos.checker.Terms;
 import dev.dunlin.chaos.cluster.Capability;
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.nemesis.Fault;
 import dev.dunlin.chaos.nemesis.Nemesis;
 import dev.dunlin.chaos.nemesis.ProcessFaults;
@@ -63,7 +64,7 @@ final class RestartOldPrimary implements Scenario {
         }
         Witness.overwrite(stage, probes);
         stage.workers().start("believer", stopped -> believe(stage, stopped));
-        RunContext.pass(Duration.ofMillis(500));
+        Cluster.pass(Duration.ofMillis(500));
         Nemesis.Completion restart = stage.nemesis().heal(fault);
         stage.awaitSettled();
         return new FaultWindow(
@@ -96,7 +97,7 @@ final class RestartOldPrimary implements Scenario {
                 String value = "believer:" + number;
                 client.write(stage.tag() + "u:" + value, value);
                 client.read(stage.witnessKey());
-                RunContext.pass(Duration.ofMillis(10));
+                Cluster.pass(Duration.ofMillis(10));
             }
         }
     }

@@ -184,7 +184,7 @@ public final class Stage {
         if (cluster.awaitConverged(run.settleLimit()).isEmpty()) {
             settledNs = recorder.nowNs();
         }
-        RunContext.pass(AFTER_SETTLING);
+        Cluster.pass(AFTER_SETTLING);
     }
 
     /// {@return when the cluster was seen to have settled; [FaultWindow#NEVER] when it was not}
@@ -195,7 +195,7 @@ public final class Stage {
     /// Lets traffic run undisturbed for a second and a random part of a node timeout, so that faults meet gossip in
     /// every phase.
     public void warmUp() {
-        RunContext.pass(WARM_UP.plusMillis(run.random().nextLong(nodeTimeoutMs())));
+        Cluster.pass(WARM_UP.plusMillis(run.random().nextLong(nodeTimeoutMs())));
     }
 
     /// {@return a multiple of the node timeout}

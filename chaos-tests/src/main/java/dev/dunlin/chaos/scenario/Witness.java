@@ -2,6 +2,7 @@
 package dev.dunlin.chaos.scenario;
 
 import dev.dunlin.chaos.checker.StaleReads;
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.run.Claim;
 import dev.dunlin.chaos.run.RunContext;
@@ -26,7 +27,7 @@ final class Witness {
         try (JudgedClient reader = stage.pinned(stage.primary(), RunContext.GROUP_A)) {
             while (!stopped.getAsBoolean()) {
                 reader.read(stage.witnessKey());
-                RunContext.pass(READ_INTERVAL);
+                Cluster.pass(READ_INTERVAL);
             }
         }
     }

@@ -2,6 +2,7 @@
 package dev.dunlin.chaos.scenario;
 
 import dev.dunlin.chaos.cluster.Capability;
+import dev.dunlin.chaos.cluster.Cluster;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.nemesis.Nemesis;
@@ -156,7 +157,7 @@ final class ZombiePrimary implements Scenario {
             String value = "woken:" + number;
             writer.write(stage.tag() + "u:" + value, value);
             reader.read(stage.witnessKey());
-            RunContext.pass(HAMMER_INTERVAL);
+            Cluster.pass(HAMMER_INTERVAL);
         }
     }
 }
