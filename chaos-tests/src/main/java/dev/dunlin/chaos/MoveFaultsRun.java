@@ -86,7 +86,8 @@ final class MoveFaultsRun implements Callable<Integer> {
 
     @Option(
             names = "--maxmemory",
-            description = "Source and target are at their memory limit, and evict other keys.")
+            description =
+                    "The source is at its memory limit and evicts keys; in half of the runs the target too.")
     private boolean maxmemory;
 
     @Option(

@@ -52,7 +52,7 @@ final class MigrationData implements Workload {
     private Optional<List<String>> elements = Optional.empty();
     private boolean stringsKept;
 
-    /// @param maxmemory whether both primaries are filled beyond their limit with keys that they may evict
+    /// @param maxmemory whether the source, and in half of the runs the target, is filled beyond its limit with keys that it may evict
     MigrationData(boolean maxmemory) {
         this.maxmemory = maxmemory;
     }
@@ -68,7 +68,9 @@ final class MigrationData implements Workload {
         ChaosNode owner = run.ownerOf(TAGS.getFirst());
         for (String tag : STAYING) {
             try (var primary = new AdminClient(run.cluster(), run.ownerOf(tag))) {
-                load(primary, tag, primary.node().equals(owner));
+                boolean isSource = primary.node().equals(owner);
+                // A full target refuses the keys, so the later steps need one that has room.
+                load(primary, tag, isSource, maxmemory && (isSource || run.random().nextBoolean()));
             }
         }
         run.traffic()
@@ -102,7 +104,7 @@ final class MigrationData implements Workload {
                         });
     }
 
-    private void load(AdminClient primary, String stayingTag, boolean isSource) {
+    private void load(AdminClient primary, String stayingTag, boolean isSource, boolean full) {
         if (isSource) {
             primary.callAll(STRINGS, i -> new String[] {"SET", string(i), VALUE + i});
             primary.callAll(LIST_ELEMENTS, _ -> new String[] {"RPUSH", list, VALUE});
@@ -110,7 +112,7 @@ final class MigrationData implements Workload {
         String ballast = "b".repeat(BALLAST_BYTES);
         // A quarter of the source's ballast is in the slots that migrate.
         primary.callAll(
-                maxmemory ? MAXMEMORY_BYTES / BALLAST_BYTES : 0,
+                full ? MAXMEMORY_BYTES / BALLAST_BYTES : 0,
                 i ->
                         new String[] {
                             "SET",

@@ -63,7 +63,7 @@ public final class MigrationSchedule implements Schedule {
     }
 
     /// @param outage how long a pause or a partition lasts
-    /// @param maxmemory whether source and target are full, and evict keys
+    /// @param maxmemory whether the nodes have a memory limit, and evict keys
     public static Experiment experiment(MigrationFault cell, Duration outage, boolean maxmemory) {
         var data = new MigrationData(maxmemory);
         List<String> tags = new ArrayList<>(MigrationData.STAYING);
