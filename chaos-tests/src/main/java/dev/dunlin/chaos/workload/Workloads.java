@@ -20,86 +20,22 @@ public final class Workloads {
                                     + "}")
                     .toList();
 
-    public static final List<WorkloadType> ALL =
-            List.of(
-                    new WorkloadType(
-                            "register",
-                            "SET, GET and compare-and-set",
-                            100,
-                            DataWorkloads::register,
-                            DataWorkloads::get),
-                    new WorkloadType(
-                            "list-append",
-                            "transactions that append to and read three lists",
-                            40,
-                            DataWorkloads::listAppend,
-                            DataWorkloads::readLists),
-                    new WorkloadType(
-                            "set",
-                            "SADD, SREM and SMEMBERS",
-                            100,
-                            DataWorkloads::set,
-                            DataWorkloads::readSet),
-                    new WorkloadType(
-                            "counter",
-                            "INCRBY and GET",
-                            100,
-                            DataWorkloads::counter,
-                            DataWorkloads::readCounter),
-                    new WorkloadType(
-                            "queue",
-                            "RPUSH, then LMOVE or BLMOVE to a processing list, then LREM",
-                            80,
-                            DataWorkloads::queue,
-                            DataWorkloads::readQueue),
-                    new WorkloadType(
-                            "stream",
-                            "XADD, XREADGROUP, XACK and XAUTOCLAIM",
-                            60,
-                            StreamWorkload::step,
-                            StreamWorkload::read),
-                    new WorkloadType(
-                            "lock",
-                            "SET NX with a fencing token, and writes that the token guards",
-                            60,
-                            ApplicationWorkloads::lock,
-                            ApplicationWorkloads::readLock),
-                    new WorkloadType(
-                            "bank-lua",
-                            "transfers between accounts in a script",
-                            100,
-                            ApplicationWorkloads::transferByScript,
-                            ApplicationWorkloads::readAccounts),
-                    new WorkloadType(
-                            "bank-multi",
-                            "transfers between accounts with WATCH and MULTI",
-                            100,
-                            ApplicationWorkloads::transferByMulti,
-                            ApplicationWorkloads::readAccounts),
-                    new WorkloadType(
-                            "stock",
-                            "orders and cancellations of 20 items",
-                            60,
-                            ApplicationWorkloads::stock,
-                            ApplicationWorkloads::readStock),
-                    new WorkloadType(
-                            "payment",
-                            "payments with idempotency keys, sent several times",
-                            60,
-                            ApplicationWorkloads::payment,
-                            ApplicationWorkloads::readBalance),
-                    new WorkloadType(
-                            "expiry",
-                            "SET with a TTL, and GET before and after it ends",
-                            6,
-                            DataWorkloads::expiry,
-                            DataWorkloads::get),
-                    new WorkloadType(
-                            "replica-reads",
-                            "RPUSH on the primary, LRANGE on replicas",
-                            60,
-                            DataWorkloads::replicaReads,
-                            DataWorkloads::readList));
+    // spotless:off
+    public static final List<WorkloadType> ALL = List.of(
+        new WorkloadType("register",      "SET, GET and compare-and-set",                                  100, DataWorkloads::register, DataWorkloads::get),
+        new WorkloadType("list-append",   "transactions that append to and read three lists",              40,  DataWorkloads::listAppend, DataWorkloads::readLists),
+        new WorkloadType("set",           "SADD, SREM and SMEMBERS",                                       100, DataWorkloads::set, DataWorkloads::readSet),
+        new WorkloadType("counter",       "INCRBY and GET",                                                100, DataWorkloads::counter, DataWorkloads::readCounter),
+        new WorkloadType("queue",         "RPUSH, then LMOVE or BLMOVE to a processing list, then LREM",   80,  DataWorkloads::queue, DataWorkloads::readQueue),
+        new WorkloadType("stream",        "XADD, XREADGROUP, XACK and XAUTOCLAIM",                         60,  StreamWorkload::step, StreamWorkload::read),
+        new WorkloadType("lock",          "SET NX with a fencing token, and writes that the token guards", 60,  ApplicationWorkloads::lock, ApplicationWorkloads::readLock),
+        new WorkloadType("bank-lua",      "transfers between accounts in a script",                        100, ApplicationWorkloads::transferByScript, ApplicationWorkloads::readAccounts),
+        new WorkloadType("bank-multi",    "transfers between accounts with WATCH and MULTI",               100, ApplicationWorkloads::transferByMulti, ApplicationWorkloads::readAccounts),
+        new WorkloadType("stock",         "orders and cancellations of 20 items",                          60,  ApplicationWorkloads::stock, ApplicationWorkloads::readStock),
+        new WorkloadType("payment",       "payments with idempotency keys, sent several times",            60,  ApplicationWorkloads::payment, ApplicationWorkloads::readBalance),
+        new WorkloadType("expiry",        "SET with a TTL, and GET before and after it ends",              6,   DataWorkloads::expiry, DataWorkloads::get),
+        new WorkloadType("replica-reads", "RPUSH on the primary, LRANGE on replicas",                      60,  DataWorkloads::replicaReads, DataWorkloads::readList));
+    // spotless:on
 
     private Workloads() {}
 
