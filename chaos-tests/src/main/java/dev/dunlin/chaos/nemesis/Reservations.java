@@ -13,6 +13,9 @@ final class Reservations {
     static final String ALL_NODES = "nodes/";
     static final String ALL_OPERATIONS = "operations/";
 
+    /// Only one node at a time may lose its id. If a majority of the voters did, no replica could ever be elected.
+    static final String NODE_IDS = "node-ids/";
+
     private final Map<String, String> holders = new HashMap<>();
 
     static String shard(int shard) {

@@ -45,6 +45,7 @@ final class RestartFaults {
     }
 
     static Fault emptyDirectory(FaultContext context) {
+        context.reserve(Reservations.NODE_IDS);
         Admin admin = context.admin;
         return context.destructive(
                 context::victim,
