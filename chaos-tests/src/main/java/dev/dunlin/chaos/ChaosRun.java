@@ -77,6 +77,9 @@ import picocli.CommandLine.Option;
 public final class ChaosRun implements Callable<Integer> {
     private static final int REPEAT_MAX = 10_000;
 
+    /// How old a candidate's data may be with default settings. A short node timeout must not shorten this: restarts do not get faster with it.
+    private static final long DEFAULT_DATA_AGE_MS = 150_000;
+
     private static final List<Measure> SCENARIO_COLUMNS =
             List.of(
                     Measure.FAILOVER_MS,
@@ -233,6 +236,9 @@ public final class ChaosRun implements Callable<Integer> {
         Map<String, String> all = new LinkedHashMap<>();
         all.put("appendonly", "yes");
         all.put("appendfsync", "always");
+        all.put(
+                "cluster-replica-validity-factor",
+                Long.toString(Math.max(10, DEFAULT_DATA_AGE_MS / nodeTimeoutMs)));
         all.putAll(directives);
         Mix wanted = mix.toMix(options, nemeses);
         List<ServerUnderTest> servers = withControls(options.servers("dunlin"));
