@@ -3,6 +3,7 @@ package dev.dunlin.chaos;
 
 import dev.dunlin.chaos.nemesis.FaultType;
 import dev.dunlin.chaos.nemesis.FaultTypes;
+import dev.dunlin.chaos.nemesis.RandomFaults;
 import dev.dunlin.chaos.nemesis.ScheduledFault;
 import dev.dunlin.chaos.run.Experiment;
 import dev.dunlin.chaos.scenario.MixedFaults;
@@ -12,11 +13,13 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Workloads and faults to combine, as the command line names them.
 ///
 /// @param fixedFaults a schedule to play instead of random faults; empty for none
+/// @param intervalMs mean time between random faults, if it is not the default
 /// @param rate steps a second of all workloads together
 /// @param shrinkTime after this time no further attempt to shrink a schedule begins
 record Mix(
@@ -25,6 +28,7 @@ record Mix(
         List<String> faultNames,
         List<FaultType> faults,
         List<ScheduledFault> fixedFaults,
+        Optional<Long> intervalMs,
         Duration length,
         Duration roundMax,
         int rate,
@@ -64,6 +68,18 @@ record Mix(
                         .toList();
     }
 
+    /// {@return the faults of one round}
+    List<ScheduledFault> schedule(List<FaultType> possible, long nodeTimeoutMs, long seed) {
+        return fixedFaults.isEmpty()
+                ? RandomFaults.plan(
+                        possible,
+                        roundLength(),
+                        nodeTimeoutMs,
+                        intervalMs.orElse(RandomFaults.defaultGapMs(nodeTimeoutMs)),
+                        seed)
+                : fixedFaults;
+    }
+
     Experiment experiment(List<ScheduledFault> schedule, Duration time) {
         String name = workloadNames.size() == 1 ? workloadNames.getFirst() : "mix";
         String description =
@@ -96,6 +112,7 @@ record Mix(
         return workloadOptions()
                 + " --nemesis "
                 + String.join(",", faultNames)
+                + intervalMs.map(ms -> " --interval " + ms).orElse("")
                 + " --minutes "
                 + minutes
                 + oneRound

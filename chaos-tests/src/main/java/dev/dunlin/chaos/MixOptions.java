@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -38,6 +39,13 @@ final class MixOptions {
             description =
                     "Exactly these faults instead of random ones, as a shrunk schedule prints them: NAME@START_MS+DURATION_MS:SEED.")
     private List<String> faults = new ArrayList<>();
+
+    @Option(
+            names = "--interval",
+            paramLabel = "MS",
+            description =
+                    "Mean time between the starts of two faults. Default: 2.5 node timeouts, at most 5000.")
+    private @Nullable Long intervalMs;
 
     @Option(
             names = "--round-seconds",
@@ -78,6 +86,8 @@ final class MixOptions {
                     "--minutes must be between 0.1 and 10080, --shrink between 0 and 1440");
         }
         options.requireBetween("--round-seconds", roundSeconds, 6, 3600);
+        Optional.ofNullable(intervalMs)
+                .ifPresent(ms -> options.requireBetween("--interval", ms, 100, 60_000));
         options.requireBetween("--rate", rate, 50, 100_000);
         if (!faults.isEmpty() && (!nemeses.isEmpty() || minutes != null)) {
             throw options.usage(
@@ -106,6 +116,7 @@ final class MixOptions {
                                                 FaultTypes.ALL.stream().map(FaultType::name))
                                         .flatMap(names -> names)),
                         fixedFaults(options),
+                        Optional.ofNullable(intervalMs),
                         Duration.ofMillis(Math.round(length * 60_000)),
                         Duration.ofSeconds(roundSeconds),
                         rate,

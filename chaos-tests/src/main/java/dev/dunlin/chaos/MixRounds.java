@@ -8,7 +8,6 @@ import dev.dunlin.chaos.external.Porcupine;
 import dev.dunlin.chaos.history.Operation;
 import dev.dunlin.chaos.nemesis.FaultType;
 import dev.dunlin.chaos.nemesis.FaultTypes;
-import dev.dunlin.chaos.nemesis.RandomFaults;
 import dev.dunlin.chaos.nemesis.ScheduledFault;
 import dev.dunlin.chaos.nemesis.Shrinker;
 import dev.dunlin.chaos.report.Report;
@@ -88,11 +87,7 @@ final class MixRounds {
         long rounds = (long) mix.rounds() * repeat;
         for (long round = 0; round < rounds; round++) {
             long seed = firstSeed + round;
-            List<ScheduledFault> faults =
-                    mix.fixedFaults().isEmpty()
-                            ? RandomFaults.plan(
-                                    possible, mix.roundLength(), settings.nodeTimeoutMs(), seed)
-                            : mix.fixedFaults();
+            List<ScheduledFault> faults = mix.schedule(possible, settings.nodeTimeoutMs(), seed);
             report.progress(round, rounds, mix.roundLength().multipliedBy(servers.size()));
             for (ServerUnderTest server : servers) {
                 Experiment experiment = mix.experiment(faults, mix.roundLength());

@@ -23,11 +23,16 @@ public final class RandomFaults {
 
     private RandomFaults() {}
 
+    /// {@return the mean time between the starts of two faults, unless the user sets it}
+    public static long defaultGapMs(long nodeTimeoutMs) {
+        return Math.min(nodeTimeoutMs * 5 / 2, MEAN_GAP_MAX_MS);
+    }
+
     /// {@return faults of these types in the order of their start; all end within `length`}
     public static List<ScheduledFault> plan(
-            List<FaultType> types, Duration length, long nodeTimeoutMs, long seed) {
+            List<FaultType> types, Duration length, long nodeTimeoutMs, long meanGapMs, long seed) {
         var random = new SplittableRandom(seed);
-        double meanGapMs = Math.min(2.5 * nodeTimeoutMs, MEAN_GAP_MAX_MS);
+
         double longestMs = Math.min(5.0 * nodeTimeoutMs, DURATION_MAX_MS);
         double shortestMs = Math.min(0.3 * nodeTimeoutMs, longestMs / 2);
         List<ScheduledFault> faults = new ArrayList<>();

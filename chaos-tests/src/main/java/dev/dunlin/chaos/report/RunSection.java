@@ -41,10 +41,9 @@ final class RunSection {
         out.append("<p class=\"sub\">Seed ").append(result.plan().seed());
         out.append(", ").append(Html.escape(result.plan().target()));
         out.append(", node timeout ").append(result.plan().settings().nodeTimeoutMs());
-        out.append(" ms. Files: <a href=\"")
+        out.append(" ms. <a href=\"")
                 .append(folder)
-                .append("/history.jsonl\">history</a>, ");
-        out.append("<a href=\"").append(folder).append("/\">logs</a>.</p>\n</details>\n");
+                .append("/\">History and logs</a>.</p>\n</details>\n");
         return out.toString();
     }
 

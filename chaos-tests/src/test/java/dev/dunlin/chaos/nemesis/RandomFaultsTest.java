@@ -12,13 +12,18 @@ import org.junit.jupiter.api.Test;
 class RandomFaultsTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
-    private final List<ScheduledFault> plan = RandomFaults.plan(FaultTypes.ALL, HOUR, 1000, 1);
+    private final List<ScheduledFault> plan =
+            RandomFaults.plan(FaultTypes.ALL, HOUR, 1000, RandomFaults.defaultGapMs(1000), 1);
 
     @Test
     void givenASeed_whenPlannedAgain_thenOnlyThatSeedGivesTheSameSchedule() {
         assertThat(plan)
-                .isEqualTo(RandomFaults.plan(FaultTypes.ALL, HOUR, 1000, 1))
-                .isNotEqualTo(RandomFaults.plan(FaultTypes.ALL, HOUR, 1000, 2));
+                .isEqualTo(
+                        RandomFaults.plan(
+                                FaultTypes.ALL, HOUR, 1000, RandomFaults.defaultGapMs(1000), 1))
+                .isNotEqualTo(
+                        RandomFaults.plan(
+                                FaultTypes.ALL, HOUR, 1000, RandomFaults.defaultGapMs(1000), 2));
     }
 
     @Test
@@ -60,6 +65,7 @@ class RandomFaultsTest {
                                     FaultTypes.named("kill-control-plane"),
                                     Duration.ofSeconds(30),
                                     60_000,
+                                    2500,
                                     seed))
                     .hasSizeGreaterThan(2)
                     .allMatch(fault ->
