@@ -30,6 +30,7 @@ public final class FaultTypes {
         type("partition-ring",         "partition",  "let each node see a different majority",                  NetworkFaults::ring, PARTITION),
         type("partition-bus",          "partition",  "cut only the cluster bus of a node",                      NetworkFaults::bus, PARTITION),
         type("partition-replication",  "partition",  "cut only the replication of a primary",                   NetworkFaults::replication, PARTITION),
+        type("partition-disconnect",   "partition",  "cut replication, and close its connections",              NetworkFaults::disconnect, PARTITION),
         type("partition-with-clients", "partition",  "cut off a primary together with some clients",            NetworkFaults::withClients, PARTITION, CLIENT_GROUPS),
         type("delay",                  "network",    "delay the packets of a node",                             NetworkFaults::delay, PARTITION, PACKET_DELAY),
         type("packet-loss",            "network",    "drop 5 to 40 % of the packets of a node",                 NetworkFaults::loss, PARTITION),

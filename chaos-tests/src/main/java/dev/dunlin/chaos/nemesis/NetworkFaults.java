@@ -101,6 +101,22 @@ public final class NetworkFaults {
                 Channel.DATA);
     }
 
+    /// Unlike a silent cut, this takes the replicas off the primary's list at once.
+    static Fault disconnect(FaultContext context) {
+        Fault cut = replication(context);
+        Runnable inject =
+                () -> {
+                    cut.inject().run();
+                    context.admin.invoke(
+                            context.cluster.node(cut.subject()),
+                            "CLIENT",
+                            "KILL",
+                            "TYPE",
+                            "replica");
+                };
+        return new Fault(cut.name(), cut.subject(), cut.detail(), inject, cut.heal());
+    }
+
     static Fault withClients(FaultContext context) {
         ChaosNode node = context.primary();
         List<String> rest = rest(context, node);
