@@ -97,8 +97,25 @@ final class Admin {
         }
     }
 
+    /// {@return whether another node has this node's data, and could take over from it}
     boolean hasSecondCopy(ChaosNode node) {
-        return copiesOf(node, cluster.shardOf(node)) > 0;
+        String id = myself(node).map(NodeLine::id).orElse("");
+        return copiesOf(node, cluster.shardOf(node)).stream()
+                .anyMatch(other -> hasHeardFrom(other, id));
+    }
+
+    /// A restarted replica learns from its primary's heartbeats that it has caught up. After a node timeout without one, it would suspect the primary.
+    private boolean hasHeardFrom(ChaosNode node, String id) {
+        try (NodeProbe probe = cluster.probe(node)) {
+            long uptimeMs =
+                    1000
+                            * probe.field("uptime_in_seconds", "INFO", "server")
+                                    .map(Long::parseLong)
+                                    .orElse(0L);
+            return uptimeMs > cluster.settings().nodeTimeoutMs() + 1000
+                    && probe.nodes().stream()
+                            .anyMatch(line -> line.id().equals(id) && line.isHealthy());
+        }
     }
 
     void awaitInSync(int shard) {
@@ -107,7 +124,7 @@ final class Admin {
                 () ->
                         primaryOf(shard)
                                 .filter(primary ->
-                                        copiesOf(primary, shard)
+                                        copiesOf(primary, shard).size()
                                                 == cluster.members(shard).size() - 1)
                                 .isPresent());
     }
@@ -166,15 +183,16 @@ final class Admin {
         return replication(node).filter(ReplicationState::linked).isPresent();
     }
 
-    private long copiesOf(ChaosNode node, int shard) {
+    private List<ChaosNode> copiesOf(ChaosNode node, int shard) {
         Optional<ReplicationState> own = replication(node);
         Deadline.sleep(LAG_MS);
-        return own.isEmpty()
-                ? -1
-                : FaultContext.others(node, cluster.members(shard)).stream()
-                        .flatMap(other -> replication(other).stream())
-                        .filter(state -> state.covers(own.get()))
-                        .count();
+        return FaultContext.others(node, cluster.members(shard)).stream()
+                .filter(other ->
+                        own.isPresent()
+                                && replication(other)
+                                        .filter(state -> state.covers(own.get()))
+                                        .isPresent())
+                .toList();
     }
 
     private Optional<ReplicationState> replication(ChaosNode node) {
