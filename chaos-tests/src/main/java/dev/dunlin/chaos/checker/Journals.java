@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Which operations are part of the data at the end of a run.
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// connection. Replicas and files keep a prefix of what a node has executed. So an operation whose entry is in the final journal was kept, with
 /// everything that it has seen. An operation whose entry is missing was lost, unless the prefix ends between the operation and its entry.
 public final class Journals {
+    private static final Pattern INDEX = Pattern.compile("[0-9]{1,9}");
+
     private final Map<String, List<Operation>> byTag = new LinkedHashMap<>();
     private final BitSet kept = new BitSet();
     private final List<Operation> lost = new ArrayList<>();
@@ -75,14 +79,13 @@ public final class Journals {
         return byTag;
     }
 
-    private void addPage(
-            Operation page, java.util.function.LongFunction<@Nullable Operation> find) {
+    private void addPage(Operation page, LongFunction<@Nullable Operation> find) {
         List<Operation> journal = byTag.computeIfAbsent(page.tag(), _ -> new ArrayList<>());
         int position = Integer.parseInt(page.argument());
         for (String entry : Lists.split(page.result())) {
             position++;
             Operation operation =
-                    entry.matches("[0-9]{1,9}") ? find.apply(Long.parseLong(entry)) : null;
+                    INDEX.matcher(entry).matches() ? find.apply(Long.parseLong(entry)) : null;
             if (operation == null
                     || !operation.key().startsWith(page.tag())
                     || operation.position() == Event.NO_ENTRY) {

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /// What asynchronous replication may lose: the unreplicated suffix of a primary that was replaced, and nothing else.
@@ -215,7 +216,7 @@ public final class LossRules {
     }
 
     /// {@return the first place at which `holds` is true, given that it stays true from there on; `size` if there is none}
-    private static int firstPlace(int size, java.util.function.IntPredicate holds) {
+    private static int firstPlace(int size, IntPredicate holds) {
         int low = 0;
         for (int high = size; low < high; ) {
             int middle = (low + high) >>> 1;

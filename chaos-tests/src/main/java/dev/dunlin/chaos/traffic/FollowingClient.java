@@ -7,6 +7,7 @@ import dev.dunlin.chaos.history.Recorder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /// A client of one slot that learns from redirections and failures where to send its *next* request. It never sends one twice.
@@ -64,6 +65,6 @@ public final class FollowingClient implements KeyClient {
     private ChaosNode next() {
         List<ChaosNode> others =
                 cluster.nodes().stream().filter(each -> !each.equals(node)).toList();
-        return others.get(java.util.concurrent.ThreadLocalRandom.current().nextInt(others.size()));
+        return others.get(ThreadLocalRandom.current().nextInt(others.size()));
     }
 }

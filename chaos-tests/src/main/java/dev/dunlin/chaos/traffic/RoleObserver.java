@@ -8,6 +8,7 @@ import dev.dunlin.chaos.cluster.NodeProbe;
 import dev.dunlin.chaos.history.Event;
 import dev.dunlin.chaos.history.Recorder;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /// Notes in the history when a node's own view of its role or epoch changes, when it does not answer, and when it ends by itself.
 public final class RoleObserver implements Workers.Body {
@@ -40,17 +41,17 @@ public final class RoleObserver implements Workers.Body {
                     exited = false;
                     record(Event.ROLE, role);
                 }
-                if (!exited
-                        && role.equals(Event.SILENT)
-                        && node.isExpectedToRun()
-                        && !node.isRunning()
-                        && node.isExpectedToRun()
-                        && !node.isRunning()) {
+                if (!exited && role.equals(Event.SILENT) && hasExited()) {
                     exited = true;
                     record(Event.EXIT, "");
                 }
             }
         }
+    }
+
+    /// Asks twice, because the harness may kill or start the node between two questions.
+    private boolean hasExited() {
+        return IntStream.range(0, 2).allMatch(_ -> node.isExpectedToRun() && !node.isRunning());
     }
 
     private void record(String function, String value) {
