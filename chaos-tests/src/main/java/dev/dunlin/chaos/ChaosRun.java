@@ -186,6 +186,10 @@ public final class ChaosRun implements Callable<Integer> {
 
     /// Runs the suite and returns its exit code.
     public static int execute(String... args) {
+        return commandLine().execute(args);
+    }
+
+    static CommandLine commandLine() {
         return new CommandLine(new ChaosRun())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 // "kubernetes" is a target as well as a subcommand.
@@ -206,8 +210,7 @@ public final class ChaosRun implements Callable<Integer> {
                         failure.printStackTrace(commandLine.getErr());
                     }
                     return ExitCode.HARNESS;
-                })
-                .execute(args);
+                });
     }
 
     @Override

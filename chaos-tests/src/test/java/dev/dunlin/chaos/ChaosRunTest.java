@@ -3,11 +3,14 @@ package dev.dunlin.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ChaosRunTest {
@@ -71,5 +74,39 @@ class ChaosRunTest {
         assertThat(exitCode).isEqualTo(ExitCode.HARNESS);
         assertThat(Files.readString(dir.resolve("summary.json")))
                 .contains("minority-partition needs");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--workload=bnk, bank-lua",
+        "--nemesis=partitions, partition-ring",
+        "--target=podman, docker",
+        "--scenario=kill, kill-primary"
+    })
+    void givenAnUnknownName_whenStarted_thenTheKnownOnesAreListed(String argument, String known) {
+        var err = new StringWriter();
+
+        int exitCode =
+                ChaosRun.commandLine()
+                        .setErr(new PrintWriter(err))
+                        .execute(argument, "--out=" + dir);
+
+        assertThat(exitCode).isEqualTo(ExitCode.USAGE);
+        assertThat(err.toString()).contains("unknown", known);
+    }
+
+    @Test
+    void givenATargetWithoutPartitions_whenAMixNeedsThem_thenTheVerdictIsHarness()
+            throws Exception {
+        int exitCode =
+                ChaosRun.execute(
+                        "--server=/bin/false",
+                        "--target=process",
+                        "--nemesis=partition,kill",
+                        "--out=" + dir);
+
+        assertThat(exitCode).isEqualTo(ExitCode.HARNESS);
+        assertThat(Files.readString(dir.resolve("summary.json")))
+                .contains("process cannot do here: partition-majority");
     }
 }

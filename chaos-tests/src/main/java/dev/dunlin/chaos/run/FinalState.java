@@ -74,7 +74,28 @@ final class FinalState {
                 lasting(
                         "C14",
                         "in the end no slot is open, and no node has keys of another's slot",
-                        this::strayKeys));
+                        this::strayKeys),
+                noDivergence());
+    }
+
+    /// A full sync repairs a replica that has diverged, so only its log shows that it happened. No fault corrupts the replication stream.
+    private Claim noDivergence() {
+        List<String> lines =
+                run.cluster().target().nodes().stream()
+                        .flatMap(node ->
+                                node.log()
+                                        .lines()
+                                        .filter(line -> line.contains("replica diverged"))
+                                        .limit(1)
+                                        .map(line -> node.name() + ": " + line))
+                        .toList();
+        return Claim.safety(
+                run.plan().server().kind(),
+                "C21",
+                "every replica can apply its primary's writes",
+                lines.isEmpty(),
+                lines.size() + " could not",
+                lines);
     }
 
     /// {@return a claim that is broken by the problems that do not go away}
