@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /// Queries and changes a cluster as its operator would, while any node may be down, paused or cut off. Thread: any.
@@ -95,6 +96,18 @@ final class Admin {
         if (!deadline.retry(step)) {
             throw new NotHealedException(problem);
         }
+    }
+
+    /// {@return a node's id, as soon as the node answers}
+    String awaitId(ChaosNode node) {
+        var answer = new AtomicReference<Optional<NodeLine>>();
+        await(
+                node.name() + " does not answer",
+                () -> {
+                    answer.set(myself(node));
+                    return answer.get().isPresent();
+                });
+        return answer.get().orElseThrow().id();
     }
 
     /// {@return whether another node has this node's data, and could take over from it}

@@ -116,14 +116,7 @@ final class OperationFaults {
                 "a new primary gets slot " + slot,
                 inject,
                 () -> {
-                    admin.await(
-                            node.name() + " does not answer", () -> admin.myself(node).isPresent());
-                    String id =
-                            admin.myself(node)
-                                    .map(NodeLine::id)
-                                    .orElseThrow(() ->
-                                            new NotHealedException(
-                                                    node.name() + " does not answer"));
+                    String id = admin.awaitId(node);
                     var ownedSlot = new AtomicBoolean();
                     admin.await(
                             "slot " + slot + " does not migrate away from " + node.name(),
