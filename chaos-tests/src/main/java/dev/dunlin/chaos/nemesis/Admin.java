@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /// Queries and changes a cluster as its operator would, while any node may be down, paused or cut off. Thread: any.
@@ -100,14 +99,9 @@ final class Admin {
 
     /// {@return a node's id, as soon as the node answers}
     String awaitId(ChaosNode node) {
-        var answer = new AtomicReference<Optional<NodeLine>>();
-        await(
-                node.name() + " does not answer",
-                () -> {
-                    answer.set(myself(node));
-                    return answer.get().isPresent();
-                });
-        return answer.get().orElseThrow().id();
+        List<NodeLine> answers = new ArrayList<>();
+        await(node.name() + " does not answer", () -> myself(node).map(answers::add).isPresent());
+        return answers.getFirst().id();
     }
 
     /// {@return whether another node has this node's data, and could take over from it}

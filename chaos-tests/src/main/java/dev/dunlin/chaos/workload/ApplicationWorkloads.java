@@ -209,7 +209,7 @@ final class ApplicationWorkloads {
     static void payment(Session session) {
         int action = session.random(5);
         long id = action < 2 ? session.unique() : session.recent();
-        long amount = 1 + Math.floorMod(id * 37, 100);
+        long amount = 1L + Math.floorMod(id * 37, 100);
         if (action == 4) {
             readBalance(session);
         } else {
