@@ -63,7 +63,7 @@ build_if_stale() {
       # Libraries are copied there and never taken away; one that is no longer wanted would stay on the class path.
       rm -rf "${root:?}/$each/target/lib"
     done
-    # The first build takes minutes. The lock is closed for the one that tells so, or it would outlive the build.
+    # The progress messages must not inherit the lock, or it would outlive the build.
     (
       waited=0
       while sleep 20 >/dev/null 2>&1; do
@@ -74,7 +74,10 @@ build_if_stale() {
     teller=$!
     trap 'kill "$teller" 2>/dev/null || :' EXIT
     trap 'exit 130' INT TERM
-    if ! (cd "$root" && JAVA_HOME="$jdk" mvn -q -B -Dmaven.test.skip=true -Dspotless.check.skip=true -Dstyle.color=never \
+    # bin/dev compiles again, with the linters, when it finds this mark.
+    touch "$root/.dunlin/unlinted"
+    if ! (cd "$root" && JAVA_HOME="$jdk" MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" \
+      mvn -q -B -Dmaven.test.skip=true -Dlint.skip -Dspotless.check.skip=true -Dstyle.color=never \
       -pl "$modules" -am package >"$log" 2>&1); then
       tail -n 30 "$log" >&2
       echo "dunlin: the build failed; the whole log is in $log" >&2
