@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.nodeclient;
 
 import dev.dunlin.controlplane.topology.HostPort;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /// A node did not do what it was asked. Either it was not reached, or it answered with an error.
 ///
@@ -33,6 +34,8 @@ public final class NodeException extends Exception {
         UNKNOWN_NODE(true),
         /// It still holds keys of the slot it should give away.
         HOLDS_KEYS(true),
+        /// An atomic slot migration has failed for a reason that may pass, such as a lost connection.
+        MIGRATION_INTERRUPTED(true),
         /// The target of a migration has a replica that is not in sync.
         REPLICA_NOT_IN_SYNC(true),
         /// The target of a migration is at its memory limit, or would be.
@@ -52,7 +55,22 @@ public final class NodeException extends Exception {
         public boolean isTransient() {
             return transientFailure;
         }
+
+        /// {@return whether the target of a migration could not keep the keys, however they are sent}
+        public boolean isRefusalOfTarget() {
+            return this == NO_ROOM || this == REPLICA_NOT_IN_SYNC;
+        }
     }
+
+    /// How a Dunlin target says that its replicas do not have the keys.
+    private static final Pattern REPLICAS = Pattern.compile("(?i)\\breplicas?\\b.* target");
+
+    /// Failures of an atomic slot migration that every attempt would meet: the target is another server or denies the
+    /// commands, a slot is open, or clients write faster than the keys are copied.
+    private static final Pattern PERMANENT =
+            Pattern.compile(
+                    "SYNCSLOTS|syntax error|of its own kind|AUTH|NOPERM|manually"
+                            + "|Too many keys|Timed out (before|while)");
 
     private final HostPort node;
     private final Reason reason;
@@ -77,6 +95,21 @@ public final class NodeException extends Exception {
         Reason reason = reasonOf(safe);
         return new NodeException(
                 node, reason, safe, reason == Reason.DENIED ? adviceWhenDenied(safe) : "");
+    }
+
+    /// {@return the exception for a failed atomic slot migration}
+    ///
+    /// @param text the message in CLUSTER GETSLOTMIGRATIONS
+    public static NodeException migrationFailed(HostPort target, String text) {
+        Reason reason;
+        if (text.contains("OOM")) {
+            reason = Reason.NO_ROOM;
+        } else if (REPLICAS.matcher(text).find()) {
+            reason = Reason.REPLICA_NOT_IN_SYNC;
+        } else {
+            reason = PERMANENT.matcher(text).find() ? Reason.OTHER : Reason.MIGRATION_INTERRUPTED;
+        }
+        return new NodeException(target, reason, text);
     }
 
     private static String adviceWhenDenied(String text) {
@@ -115,11 +148,14 @@ public final class NodeException extends Exception {
     private static Reason reasonOfSentence(String text) {
         if (text.contains("Please use SETSLOT only with masters")
                 || text.contains("Target node is not a master")
-                || text.contains("I can only replicate a master")) {
+                || text.contains("I can only replicate a master")
+                || text.contains("can only be used on primary nodes")) {
             return Reason.NOT_PRIMARY;
         }
         if (text.contains("I'm not the owner of hash slot")
-                || text.contains("I'm already the owner of hash slot")) {
+                || text.contains("I'm already the owner of hash slot")
+                || text.contains("Slots are not served by this node")
+                || text.contains("Requested slots span multiple shards")) {
             return Reason.OWNER_CHANGED;
         }
         if (text.contains("I don't know about node")

@@ -21,6 +21,12 @@ public record RetryPolicy(
                     Duration.ofSeconds(90),
                     Duration.ofMillis(100));
 
+    /// {@return after how many interrupted atomic migrations in a row the slots move key by key} The nodes may be unable to connect
+    /// as replicas do, while MIGRATE works.
+    int interruptionsMax() {
+        return Math.max(1, attemptsMax / 3);
+    }
+
     /// {@return the pause after the `failures`-th failure in a row, counted from 1}
     public Duration pauseAfter(int failures) {
         long millis = firstPause.toMillis() << Math.min(failures - 1, 20);

@@ -108,12 +108,15 @@ final class SlotMigration {
         requireNoEvictions();
     }
 
-    /// {@return what is left to be moved key by key}
+    /// Retries after failures that may pass. Key by key is the last resort, because a slot stays open if that is interrupted.
+    ///
+    /// @return what is left to be moved key by key
     private Sorted moveWhole(Sorted first)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         var failures = new Failures();
         Sorted slots = first;
         boolean again = true;
+        int interruptions = 0;
         while (again && !slots.closed.isEmpty() && source.address() != null) {
             var whole =
                     new WholeSlots(
@@ -124,8 +127,20 @@ final class SlotMigration {
             } catch (NodeException e) {
                 if (!whole.arrived().isEmpty()) {
                     failures.progressed();
+                    interruptions = 0;
                 }
-                failures.failed(e, slots.closed.minus(whole.arrived()).next(0));
+                if (e.reason() == Reason.MIGRATION_INTERRUPTED) {
+                    interruptions++;
+                }
+                again =
+                        e.reason().isRefusalOfTarget()
+                                || (e.isTransient()
+                                        && interruptions < context.retry().interruptionsMax());
+                if (again) {
+                    failures.failed(e, slots.closed.minus(whole.arrived()).next(0));
+                } else {
+                    LOG.info("slots are moved key by key reason=\"{}\"", e.text());
+                }
             }
             SlotSet counted = slots.done.union(whole.arrived());
             if (whole.arrived().equals(slots.pending())) {

@@ -9,14 +9,13 @@ import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Moves slots as a whole, which the nodes do by themselves where both ends know how (CLUSTER MIGRATESLOTS). Many slots go together, and
 /// clients never find one half moved.
 ///
-/// It gives up at the first failure. What is left is then moved key by key (see [SlotMigration]), unless the target cannot keep the keys.
+/// It stops at the first failure. [SlotMigration] then retries, or moves the rest key by key.
 ///
 /// Thread: that of the workflow.
 final class WholeSlots {
@@ -30,9 +29,6 @@ final class WholeSlots {
 
     private static final long POLL_MS_MIN = 2;
     private static final long POLL_MS_MAX = 200;
-
-    /// How a Dunlin target says that its replicas do not have the keys.
-    private static final Pattern REPLICAS = Pattern.compile("(?i)\\breplicas?\\b.* target");
 
     private final StepContext context;
     private final SlotPace pace;
@@ -66,9 +62,7 @@ final class WholeSlots {
         return arrived;
     }
 
-    /// Moves as many of the slots as it can.
-    ///
-    /// @throws NodeException when the target lacks memory or a replica is not in sync, so that key by key is no better
+    /// Moves the slots, in groups. After a failure it cancels the migration that may still be running.
     void move(SlotSet slots) throws NodeException, Failure.StepCancelled, InterruptedException {
         try {
             awaitEarlier(slots);
@@ -78,20 +72,15 @@ final class WholeSlots {
                 SlotSet next = first(left, pace.together(slotsAtOnce));
                 pace.await(next.count());
                 guard.beforeSlots(shard, source, next);
-                if (!moveTogether(next)) {
-                    break;
-                }
+                moveTogether(next);
                 arrived = arrived.union(next);
                 left = left.minus(next);
             }
         } catch (NodeException e) {
-            if (e.reason() == Reason.NO_ROOM || e.reason() == Reason.REPLICA_NOT_IN_SYNC) {
-                throw e;
-            }
-            LOG.info("slots are moved key by key reason=\"{}\"", e.text());
             if (ordered) {
                 endWhatIsRunning();
             }
+            throw e;
         }
     }
 
@@ -130,8 +119,7 @@ final class WholeSlots {
         }
     }
 
-    /// {@return whether all have arrived}
-    private boolean moveTogether(SlotSet slots)
+    private void moveTogether(SlotSet slots)
             throws NodeException, Failure.StepCancelled, InterruptedException {
         long keys = context.client().countKeys(source, slots);
         long startNs = context.pacer().nowNs();
@@ -141,13 +129,14 @@ final class WholeSlots {
             context.pause(Duration.ofMillis(pollMs));
             Optional<Transfer> transfer = latest(source, slots);
             if (transfer.isEmpty()) {
-                // Another node has this address, or it has started anew.
-                return false;
+                throw new NodeException(
+                        source, Reason.UNREACHABLE, "it has restarted during the migration");
             }
             switch (transfer.get().state()) {
                 case ARRIVED -> {
+                    ordered = false;
                     count(slots.count(), keys, context.pacer().nowNs() - startNs);
-                    return true;
+                    return;
                 }
                 case FAILED -> {
                     context.stopIfCancelled();
@@ -155,10 +144,8 @@ final class WholeSlots {
                             "slots did not move as a whole slots=\"{}\" reason=\"{}\"",
                             slots,
                             transfer.get().text());
-                    throwIfRefused(transfer.get().text());
-                    // If the target has closed the connection, only it knows why.
-                    throwIfRefused(latest(shard.primary(), slots).map(Transfer::text).orElse(""));
-                    return false;
+                    ordered = false;
+                    throw failure(slots, transfer.get().text());
                 }
                 case RUNNING -> {
                     if (context.isCancelled()) {
@@ -176,13 +163,16 @@ final class WholeSlots {
                 .findFirst();
     }
 
-    private void throwIfRefused(String reason) throws NodeException {
-        if (reason.contains("OOM")) {
-            throw new NodeException(shard.primary(), Reason.NO_ROOM, reason);
+    private NodeException failure(SlotSet slots, String atSource) throws NodeException {
+        var failure = NodeException.migrationFailed(shard.primary(), atSource);
+        if (failure.reason() != Reason.MIGRATION_INTERRUPTED) {
+            return failure;
         }
-        if (REPLICAS.matcher(reason).find()) {
-            throw new NodeException(shard.primary(), Reason.REPLICA_NOT_IN_SYNC, reason);
-        }
+        // If the target has closed the connection, only it knows why.
+        return latest(shard.primary(), slots)
+                .map(atTarget -> NodeException.migrationFailed(shard.primary(), atTarget.text()))
+                .filter(refusal -> refusal.reason().isRefusalOfTarget())
+                .orElse(failure);
     }
 
     private void count(int slots, long keys, long tookNs) {

@@ -92,6 +92,9 @@ public final class FakeCluster {
         /// If not empty, a move of whole slots to this node fails with this text.
         String importRefusal = "";
 
+        /// How many further imports it refuses in that way.
+        int importRefusalsLeft = Integer.MAX_VALUE;
+
         /// Whether the others have lost its address.
         boolean noAddress;
 
@@ -317,7 +320,7 @@ public final class FakeCluster {
             if (transfer.state() == NodeClient.Transfer.State.RUNNING) {
                 Node target = byId(transfer.target());
                 SlotSet slots = transfer.slots();
-                if (!target.importRefusal.isEmpty()) {
+                if (!target.importRefusal.isEmpty() && target.importRefusalsLeft-- > 0) {
                     source.transfers.set(
                             i,
                             new NodeClient.Transfer(

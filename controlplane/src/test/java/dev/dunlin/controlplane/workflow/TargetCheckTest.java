@@ -163,6 +163,28 @@ class TargetCheckTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "Connection lost to target., 1, false",
+        "Received error during handshake to target: -LOADING Redis is loading, 1, false",
+        "A failover occurred during slot migration, 1, false",
+        "Unable to connect to target node: Connection refused, 1000, true",
+        "Received error during handshake to target: -ERR unknown subcommand SYNCSLOTS, 1, true",
+        "Too many keys have changed during the migration, 1, true"
+    })
+    void givenAtomicMigrationsThatFail_whenMoved_thenKeyByKeyIsUsedOnlyIfARetryCannotHelp(
+            String reason, int failures, boolean keyByKey) throws Exception {
+        cluster.movesWholeSlots = true;
+        target.importRefusal = reason;
+        target.importRefusalsLeft = failures;
+
+        var status = harness.await(harness.changes.start(reshard(), "", "", 0));
+
+        assertThat(status.state()).as("%s", status).isEqualTo(Workflow.State.SUCCEEDED);
+        assertThat(client.firstSetSlot() > 0).isEqualTo(keyByKey);
+        assertThat(cluster.verify()).isEmpty();
+    }
+
+    @ParameterizedTest
     @CsvSource({"full, NO_ROOM", "evicts, NO_ROOM", "link, REPLICA_NOT_IN_SYNC"})
     void givenAMigrationKeyByKey_whenTheTargetBecomesUnsafe_thenItStopsAfterThatBatch(
             String fault, String code) throws Exception {

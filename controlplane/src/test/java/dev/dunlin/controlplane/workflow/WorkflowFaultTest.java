@@ -368,6 +368,33 @@ class WorkflowFaultTest {
         assertThat(survived).isEqualTo(120);
     }
 
+    /// A slot that is half moved key by key stays open if the workflow gives up. An atomic migration leaves nothing behind.
+    @ParameterizedTest
+    @EnumSource(names = {"FAIL_BEFORE", "FAIL_AFTER", "FAIL_OVER"})
+    void givenNodesThatMigrateAtomically_whenAnyCallFails_thenNoSlotIsOpened(Fault fault)
+            throws Exception {
+        boolean reached = true;
+        for (int n = 1; reached; n++) {
+            var cluster = Scenario.MIGRATE_WHOLE.cluster();
+            Path directory = temp.resolve("atomic-" + n);
+            Plan plan;
+            try (var planning =
+                    new Harness(
+                            directory.resolve("plan"),
+                            cluster,
+                            new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+                plan = Scenario.MIGRATE_WHOLE.plan(planning.changes);
+            }
+            var client = new FakeNodeClient(cluster, n, fault, n);
+            try (var harness = new Harness(directory, cluster, client)) {
+                var _ = harness.await(harness.runner.start(plan, "", "", 0));
+            }
+            assertThat(client.firstSetSlot()).as("first SETSLOT, fault at call %d", n).isZero();
+            assertThat(cluster.verify()).as("fault at call %d", n).isEmpty();
+            reached = client.calls() >= n;
+        }
+    }
+
     @Test
     void givenALostAcknowledgement_whenTheKeyIsAtBothEnds_thenTheSourcesCopyWins()
             throws Exception {
