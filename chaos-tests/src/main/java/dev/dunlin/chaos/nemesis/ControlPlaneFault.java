@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Kills the control plane while it runs a reshard. The heal starts it with the same journal and waits until the workflow ends.
+/// Other faults may make the workflow give up; the heal then retries it, as its failure message tells an operator to.
 ///
 /// The fault had an effect if the last slot had not moved at the kill. Thread: the fault's own.
 final class ControlPlaneFault {
@@ -32,7 +33,9 @@ final class ControlPlaneFault {
     /// The exit codes of clusterctl for a workflow that is done, has failed, or was cancelled.
     private static final Set<Integer> ENDED = Set.of(0, 1, 8);
 
+    private static final int FAILED = 1;
     private static final int TIMED_OUT = -1;
+    private static final int RETRIES_MAX = 2;
 
     private final FaultContext context;
     private final Path home;
@@ -106,21 +109,31 @@ final class ControlPlaneFault {
 
     private boolean heal() {
         try (Tool _ = startControlPlane()) {
-            Path log = nextLog();
-            long seconds = Math.max(10, context.admin.deadline.remainingMs() / 1000);
-            if (!ENDED.contains(
-                    clusterctl(
-                            log,
-                            START.plusSeconds(seconds),
-                            "workflow",
-                            "watch",
-                            workflow,
-                            "--timeout",
-                            Long.toString(seconds)))) {
-                throw new NotHealedException("the workflow does not end: " + summary(log));
+            int exitCode = follow("watch");
+            for (int retry = 0; exitCode == FAILED && retry < RETRIES_MAX; retry++) {
+                exitCode = follow("retry");
             }
         }
         return interrupted;
+    }
+
+    /// Runs `clusterctl workflow VERB` until the workflow ends. {@return its exit code}
+    private int follow(String verb) {
+        Path log = nextLog();
+        long seconds = Math.max(10, context.admin.deadline.remainingMs() / 1000);
+        int exitCode =
+                clusterctl(
+                        log,
+                        START.plusSeconds(seconds),
+                        "workflow",
+                        verb,
+                        workflow,
+                        "--timeout",
+                        Long.toString(seconds));
+        if (!ENDED.contains(exitCode)) {
+            throw new NotHealedException("the workflow does not end: " + summary(log));
+        }
+        return exitCode;
     }
 
     private Tool startControlPlane() {
