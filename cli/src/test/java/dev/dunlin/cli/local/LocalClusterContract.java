@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.clusterbus.testkit.Await;
 import dev.dunlin.clusterbus.testkit.RespClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class LocalClusterContract {
     private static final int NODES = 6;
-    private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(90);
+    private static final long WAIT_MS = 90_000;
 
     private Path temp = Path.of("");
     private TestCluster cluster;
@@ -409,10 +410,7 @@ abstract class LocalClusterContract {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        long deadlineNs = System.nanoTime() + WAIT_NS;
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as(what).isLessThan(deadlineNs);
-        }
+        Await.until(what, WAIT_MS, condition::getAsBoolean);
     }
 
     /// Asks redis-cli for a second opinion.

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.testkit;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /// Waits for conditions that other threads or processes bring about.
 public final class Await {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long TIMEOUT_MS = 60_000;
 
     private Await() {}
 
@@ -17,14 +20,32 @@ public final class Await {
     }
 
     /// Returns as soon as `condition` holds; fails when it does not within `timeoutMs`.
-    public static void until(String what, long timeoutMs, Condition condition) throws Exception {
+    ///
+    /// An I/O error counts as "not yet", because a node closes connections when it starts, ends or changes its role. The last
+    /// such error is the cause of the failure.
+    public static void until(String what, long timeoutMs, Condition condition) {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-        while (!condition.holds()) {
+        Exception lastError = null;
+        while (true) {
+            try {
+                if (condition.holds()) {
+                    return;
+                }
+            } catch (IOException | UncheckedIOException e) {
+                lastError = e;
+            } catch (Exception e) {
+                throw new AssertionError("cannot check: " + what, e);
+            }
             if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("not within " + timeoutMs + " ms: " + what);
+                throw new AssertionError("not within " + timeoutMs + " ms: " + what, lastError);
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
+    }
+
+    /// The same with a timeout that is long enough for a busy machine.
+    public static void until(String what, Condition condition) {
+        until(what, TIMEOUT_MS, condition);
     }
 
     /// Fails as soon as `condition` does not hold; returns when it held for `durationMs`.

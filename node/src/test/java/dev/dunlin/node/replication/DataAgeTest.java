@@ -4,6 +4,7 @@ package dev.dunlin.node.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.clusterbus.testkit.Await;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.clusterbus.testkit.Await;
 import dev.dunlin.clusterbus.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;

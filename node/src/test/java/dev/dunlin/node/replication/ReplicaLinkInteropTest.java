@@ -3,6 +3,7 @@ package dev.dunlin.node.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Await;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.clusterbus.testkit.Await;
 import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.persistence.aof.SystemDisk;
@@ -50,13 +51,7 @@ public final class TestNodes {
 
     /// Waits until a condition holds.
     public static void await(String what, int seconds, BooleanSupplier condition) {
-        long deadlineNs = System.nanoTime() + seconds * 1_000_000_000L;
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadlineNs) {
-                throw new AssertionError("not within " + seconds + " s: " + what);
-            }
-            java.util.concurrent.locks.LockSupport.parkNanos(5_000_000);
-        }
+        Await.until(what, seconds * 1000L, condition::getAsBoolean);
     }
 
     /// Waits until no rewrite of the append-only file is running or due.
