@@ -21,14 +21,14 @@ public final class Main {
         // Programs read what this one writes, and some languages have digits of their own.
         Locale.setDefault(Locale.ROOT);
         if (List.of(args).contains("--help") || List.of(args).contains("-h")) {
-            System.out.print(Options.USAGE);
+            System.out.print(Flags.usage());
             return;
         }
         Options options;
         try {
             options = Options.parse(System.getenv(), args);
         } catch (IllegalArgumentException e) {
-            System.err.println(e.getMessage() + "\n\n" + Options.USAGE);
+            System.err.println(e.getMessage() + "\n\n" + Flags.usage());
             System.exit(EXIT_USAGE);
             return;
         }

@@ -9,12 +9,11 @@ import dev.dunlin.controlplane.topology.HostPort;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What the command line and the environment say. No file is read here.
+/// The validated settings from the command line ([Flags]) and the environment. No file is read here.
 ///
 /// @param layout the wanted state of the cluster, null to leave it as it is
 /// @param kubernetes the name of the Helm release that runs the nodes, null when they do not run in Kubernetes
@@ -35,76 +34,39 @@ public record Options(
         String logFormat) {
     private static final int PORT_MAX = 0xffff;
 
-    /// Also the list of the options that exist.
-    static final String USAGE =
-            """
-            usage: controlplane --data-dir DIR [OPTION VALUE]...
-
-              --data-dir DIR           where the journal is kept; one control plane per directory
-              --listen HOST:PORT       where to serve gRPC (default 127.0.0.1:7000; port 0 picks a free one)
-              --seeds HOST:PORT,...    nodes of the cluster; not needed once it was seen
-
-            To log in at the nodes:
-              --password-file FILE     their passwords, one a line, tried in order (default: $DUNLIN_PASSWORD)
-              --user NAME              whose they are (default: $DUNLIN_USER, else the user "default")
-              --node-tls-ca FILE       use TLS, and trust nodes whose certificate one of these authorities signed
-              --node-tls-cert FILE     the certificate to show to nodes
-              --node-tls-key FILE      its key
-
-            To decide who may call:
-              --token-file FILE        lines of ROLE NAME TOKEN; the roles are viewer, operator and admin
-              --tls-cert FILE          serve gRPC over TLS with this certificate
-              --tls-key FILE           its key
-              --tls-client-ca FILE     callers must show a certificate that one of these authorities signed
-              --anonymous-role ROLE    the role of a caller without a token, or none. The default is none with a token
-                                       file, else admin. A control plane that has a secret of the nodes, but neither
-                                       tokens nor a client authority, by default serves only its own machine.
-
-            To watch it:
-              --http-listen HOST:PORT  where to serve /metrics, /live and /ready (default: nowhere)
-              --log-format FORMAT      text (default) or json; $DUNLIN_LOG_LEVEL sets the level
-
-            To form a cluster and keep it as it is wanted:
-              --ensure-shards N        how many shards there shall be, at least 3; --seeds then names every node, shard
-                                       by shard. Nodes that it does not name are emptied and leave the cluster.
-              --ensure-replicas N      how many replicas each shard shall have
-              --kubernetes NAME        the nodes are pods of the Helm release whose objects are called NAME-...; the
-                                       control plane restarts them in a safe order and removes shards that are empty
-
-            Files of passwords, tokens and certificates (PEM) are read again when they change.
-            """;
-
     /// Throws `IllegalArgumentException` with a message that says which option is wrong.
     public static Options parse(Map<String, String> environment, String... args) {
-        Map<String, String> given = byName(args);
-        Path dataDirectory = path(given, "--data-dir");
-        if (dataDirectory == null) {
+        Flags flags = Flags.parse(args);
+        if (flags.dataDirectory == null) {
             throw new IllegalArgumentException("--data-dir is missing");
         }
-        together(given, "--ensure-shards", "--ensure-replicas");
-        together(given, "--tls-cert", "--tls-key");
-        together(given, "--node-tls-cert", "--node-tls-key");
-        needs(given, "--kubernetes", "--ensure-shards");
-        needs(given, "--tls-client-ca", "--tls-cert");
-        needs(given, "--node-tls-cert", "--node-tls-ca");
-        List<HostPort> seeds = seeds(given.getOrDefault("--seeds", ""));
-        String http = given.get("--http-listen");
+        together("--ensure-shards", flags.shards, "--ensure-replicas", flags.replicas);
+        together("--tls-cert", flags.tlsCert, "--tls-key", flags.tlsKey);
+        together("--node-tls-cert", flags.nodeTlsCert, "--node-tls-key", flags.nodeTlsKey);
+        needs("--kubernetes", flags.kubernetes, "--ensure-shards", flags.shards);
+        needs("--tls-client-ca", flags.tlsClientCa, "--tls-cert", flags.tlsCert);
+        needs("--node-tls-cert", flags.nodeTlsCert, "--node-tls-ca", flags.nodeTlsCa);
+        List<HostPort> seeds = seeds(flags.seeds);
         return new Options(
-                address("--listen", given.getOrDefault("--listen", "127.0.0.1:7000")),
-                dataDirectory,
+                address("--listen", flags.listen),
+                flags.dataDirectory,
                 seeds,
-                layout(given, seeds),
-                given.get("--kubernetes"),
+                flags.shards == null || flags.replicas == null
+                        ? null
+                        : Layout.of(seeds, flags.shards, flags.replicas),
+                flags.kubernetes,
                 new NodeLogin(
-                        given.getOrDefault("--user", environment.getOrDefault("DUNLIN_USER", "")),
+                        flags.user == null
+                                ? environment.getOrDefault("DUNLIN_USER", "")
+                                : flags.user,
                         environment.getOrDefault("DUNLIN_PASSWORD", ""),
-                        path(given, "--password-file"),
-                        tls(given, "--node-tls-cert", "--node-tls-key", "--node-tls-ca")),
-                tls(given, "--tls-cert", "--tls-key", "--tls-client-ca"),
-                path(given, "--token-file"),
-                anonymousRole(given),
-                http == null ? null : address("--http-listen", http),
-                logFormat(given.getOrDefault("--log-format", "text")));
+                        flags.passwordFile,
+                        tls(flags.nodeTlsCert, flags.nodeTlsKey, flags.nodeTlsCa)),
+                tls(flags.tlsCert, flags.tlsKey, flags.tlsClientCa),
+                flags.tokenFile,
+                anonymousRole(flags),
+                flags.httpListen == null ? null : address("--http-listen", flags.httpListen),
+                logFormat(flags.logFormat));
     }
 
     /// {@return whether every caller has to show a certificate}
@@ -112,57 +74,29 @@ public record Options(
         return tls != null && tls.caFile() != null;
     }
 
-    private static Map<String, String> byName(String... args) {
-        var given = new HashMap<String, String>();
-        for (int i = 0; i < args.length; i += 2) {
-            if (!args[i].matches("--[a-z-]+") || !USAGE.contains("\n  " + args[i] + " ")) {
-                throw new IllegalArgumentException("unknown option " + args[i]);
-            }
-            if (i + 1 == args.length) {
-                throw new IllegalArgumentException(args[i] + " needs a value");
-            }
-            given.put(args[i], args[i + 1]);
-        }
-        return given;
-    }
-
-    private static void together(Map<String, String> given, String one, String other) {
-        if (given.containsKey(one) != given.containsKey(other)) {
-            throw new IllegalArgumentException(one + " and " + other + " go together");
+    private static void together(
+            String option, @Nullable Object value, String other, @Nullable Object otherValue) {
+        if ((value == null) != (otherValue == null)) {
+            throw new IllegalArgumentException(option + " and " + other + " go together");
         }
     }
 
-    private static void needs(Map<String, String> given, String option, String needed) {
-        if (given.containsKey(option) && !given.containsKey(needed)) {
+    private static void needs(
+            String option, @Nullable Object value, String needed, @Nullable Object neededValue) {
+        if (value != null && neededValue == null) {
             throw new IllegalArgumentException(option + " needs " + needed);
         }
     }
 
-    private static @Nullable Path path(Map<String, String> given, String option) {
-        return given.containsKey(option) ? Path.of(given.get(option)) : null;
-    }
-
     private static @Nullable TlsFiles tls(
-            Map<String, String> given, String certificate, String key, String ca) {
-        return given.containsKey(certificate) || given.containsKey(ca)
-                ? new TlsFiles(
-                        path(given, certificate), path(given, key), "", path(given, ca), null)
-                : null;
-    }
-
-    private static @Nullable Layout layout(Map<String, String> given, List<HostPort> seeds) {
-        String shards = given.get("--ensure-shards");
-        String replicas = given.get("--ensure-replicas");
-        return shards == null || replicas == null
+            @Nullable Path certificate, @Nullable Path key, @Nullable Path ca) {
+        return certificate == null && ca == null
                 ? null
-                : Layout.of(
-                        seeds,
-                        number("--ensure-shards", shards),
-                        number("--ensure-replicas", replicas));
+                : new TlsFiles(certificate, key, "", ca, null);
     }
 
-    private static @Nullable Role anonymousRole(Map<String, String> given) {
-        String word = given.get("--anonymous-role");
+    private static @Nullable Role anonymousRole(Flags flags) {
+        String word = flags.anonymousRole;
         if (word == null) {
             return null;
         }
@@ -172,7 +106,7 @@ public record Options(
                                 new IllegalArgumentException(
                                         "--anonymous-role wants none, viewer, operator or admin, not "
                                                 + word));
-        if (role == Role.NONE && !given.containsKey("--token-file")) {
+        if (role == Role.NONE && flags.tokenFile == null) {
             throw new IllegalArgumentException(
                     "--anonymous-role none needs --token-file, or nobody could call");
         }
@@ -184,14 +118,6 @@ public record Options(
             throw new IllegalArgumentException("--log-format wants text or json, not " + word);
         }
         return word;
-    }
-
-    private static int number(String option, String text) {
-        try {
-            return Integer.parseInt(text);
-        } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(option + " wants a number, not " + text, e);
-        }
     }
 
     private static InetSocketAddress address(String option, String text) {

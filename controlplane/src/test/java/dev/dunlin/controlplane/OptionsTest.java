@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.controlplane.topology.HostPort;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,28 @@ class OptionsTest {
 
         assertThat(options.seeds()).hasSize(2);
         assertThat(options.seeds().get(1).host()).isEqualTo("::1");
+    }
+
+    @Test
+    void givenARepeatedOption_whenParsed_thenTheLastValueWins() {
+        var options = parse("--data-dir", "x", "--listen", "127.0.0.1:1", "--listen=127.0.0.1:2");
+
+        assertThat(options.listen().getPort()).isEqualTo(2);
+    }
+
+    @Test
+    void givenUnusualValues_whenParsed_thenTheyAreTakenAsTheyAre() {
+        for (String user :
+                List.of("", "-x", "--seeds", "@pom.xml", "${sys:user.name}", "\"a=b\"")) {
+            assertThat(parse("--user", user, "--data-dir", "x").login().user()).isEqualTo(user);
+        }
+    }
+
+    @Test
+    void givenTheHelp_whenPrinted_thenItShowsOptionsWithTheirValues() {
+        assertThat(Flags.usage())
+                .startsWith("usage: controlplane --data-dir DIR")
+                .contains("--seeds HOST:PORT,...", "$DUNLIN_PASSWORD");
     }
 
     @Test
