@@ -3,11 +3,11 @@ package dev.dunlin.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
-import dev.dunlin.backup.run.Trouble;
-import dev.dunlin.backup.server.Cut;
+import dev.dunlin.backup.server.ClusterSnapshot;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.server.Snapshot;
@@ -42,33 +42,34 @@ public final class Backup {
     public static Made take(Servers servers, Store store, Progress progress) throws IOException {
         // This also finds a wrong bucket or key before the nodes are put to work.
         if (StoredBackup.at(store, "").exists()) {
-            throw new Trouble(
-                    Trouble.Kind.USAGE,
+            throw new BackupException(
+                    BackupException.Kind.USAGE,
                     store.address("") + " is a backup itself",
                     "name the folder above it");
         }
         // A connection that fails from the start is not worth a second attempt.
-        servers.patiently(progress, servers::shards);
+        servers.withRetries(progress, servers::shards);
         try {
-            return attempt(servers, Cut.Wish.DATA, store, progress);
-        } catch (Trouble e) {
-            if (e.kind() != Trouble.Kind.LOST) {
+            return attempt(servers, ClusterSnapshot.Content.DATA, store, progress);
+        } catch (BackupException e) {
+            if (e.kind() != BackupException.Kind.LOST) {
                 throw e;
             }
             progress.note(
                     "warning: "
                             + e.getMessage()
                             + "; trying once more, by way of the nodes' disks");
-            return attempt(servers, Cut.Wish.SAVED_DATA, store, progress);
+            return attempt(servers, ClusterSnapshot.Content.SAVED_DATA, store, progress);
         }
     }
 
-    private static Made attempt(Servers servers, Cut.Wish wish, Store store, Progress progress)
+    private static Made attempt(
+            Servers servers, ClusterSnapshot.Content content, Store store, Progress progress)
             throws IOException {
-        try (Cut cut = Cut.take(servers, wish, progress)) {
+        try (ClusterSnapshot clusterSnapshot = ClusterSnapshot.take(servers, content, progress)) {
             var backup = new Backup(store, Catalog.folderAt(Instant.now()));
             try {
-                return backup.write(cut, progress);
+                return backup.write(clusterSnapshot, progress);
             } catch (IOException e) {
                 backup.discard(progress);
                 throw e;
@@ -76,10 +77,10 @@ public final class Backup {
         }
     }
 
-    private Made write(Cut cut, Progress progress) throws IOException {
-        var phase = progress.begin("backing up", cut.keys());
+    private Made write(ClusterSnapshot clusterSnapshot, Progress progress) throws IOException {
+        var phase = progress.begin("backing up", clusterSnapshot.keys());
         Map<Snapshot, Manifest.ShardFile> files = new LinkedHashMap<>();
-        for (Snapshot snapshot : cut.snapshots()) {
+        for (Snapshot snapshot : clusterSnapshot.snapshots()) {
             Shard shard = snapshot.shard();
             files.put(
                     snapshot,
@@ -91,7 +92,8 @@ public final class Backup {
         }
         put(
                 StoredBackup.MANIFEST,
-                new Manifest(Manifest.FORMAT, cut.keys(), List.copyOf(files.values())).toBytes());
+                new Manifest(Manifest.FORMAT, clusterSnapshot.keys(), List.copyOf(files.values()))
+                        .toBytes());
         List<Long> keys =
                 Parallel.map(
                         List.copyOf(files.entrySet()),

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
-import dev.dunlin.backup.run.Trouble;
 import dev.dunlin.backup.store.Store;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,8 +58,8 @@ public final class Catalog {
         }
         List<StoredBackup> all = all();
         if (all.isEmpty()) {
-            throw new Trouble(
-                    Trouble.Kind.NOT_FOUND,
+            throw new BackupException(
+                    BackupException.Kind.NOT_FOUND,
                     "there is no backup in " + store.address(""),
                     "check the place; for the files of a server, use clusterctl import");
         }
@@ -69,8 +69,8 @@ public final class Catalog {
         }
         for (StoredBackup older : all.reversed()) {
             if (older.hasData()) {
-                throw new Trouble(
-                        Trouble.Kind.DAMAGED,
+                throw new BackupException(
+                        BackupException.Kind.DAMAGED,
                         "the newest backup, "
                                 + newest.address()
                                 + (newest.isComplete()

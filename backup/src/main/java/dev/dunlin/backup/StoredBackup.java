@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.backup.load.Input;
 import dev.dunlin.backup.load.Replay;
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
-import dev.dunlin.backup.run.Trouble;
 import dev.dunlin.backup.store.Digests;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.clusterbus.model.SlotSet;
@@ -139,21 +139,22 @@ public final class StoredBackup {
         }
     }
 
-    private void requireFile(String file) throws Trouble {
+    private void requireFile(String file) throws BackupException {
         if (!files.containsKey(file)) {
             throw damaged(file, "is missing");
         }
     }
 
-    private void requireSum(String file, byte[] found, Map<String, String> sums) throws Trouble {
+    private void requireSum(String file, byte[] found, Map<String, String> sums)
+            throws BackupException {
         if (!HexFormat.of().formatHex(found).equals(sums.get(file))) {
             throw damaged(file, "does not have the checksum that " + SUMS + " names");
         }
     }
 
-    private Trouble damaged(String file, String why) {
-        return new Trouble(
-                Trouble.Kind.DAMAGED,
+    private BackupException damaged(String file, String why) {
+        return new BackupException(
+                BackupException.Kind.DAMAGED,
                 "the backup "
                         + address()
                         + (isComplete() ? " is damaged: " : " is incomplete: ")
@@ -208,9 +209,9 @@ public final class StoredBackup {
                     reader.run(in);
                 } catch (RdbFormatException e) {
                     throw damaged(file, "cannot be read " + e.getMessage());
-                } catch (Trouble e) {
+                } catch (BackupException e) {
                     // Damage can look like a database or a type that the target lacks.
-                    if (e.kind() == Trouble.Kind.PRECONDITION) {
+                    if (e.kind() == BackupException.Kind.PRECONDITION) {
                         finish(in, sum);
                     }
                     throw e;

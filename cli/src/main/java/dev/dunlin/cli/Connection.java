@@ -75,23 +75,23 @@ public final class Connection implements AutoCloseable {
     }
 
     /// Connects to the control plane at `HOST:PORT`; errors show on the first call.
-    public static Connection toServer(String target, Pass pass) {
+    public static Connection toServer(String target, ClientCredentials credentials) {
         var builder =
                 NettyChannelBuilder.forTarget("dns:///" + target)
                         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
-        if (pass.tls() == null) {
+        if (credentials.tls() == null) {
             builder.usePlaintext();
         } else {
-            builder.sslContext(sslContext(pass.tls()));
+            builder.sslContext(sslContext(credentials.tls()));
         }
-        if (!pass.serverName().isEmpty()) {
-            builder.overrideAuthority(pass.serverName());
+        if (!credentials.serverName().isEmpty()) {
+            builder.overrideAuthority(credentials.serverName());
         }
-        if (!pass.token().isEmpty()) {
+        if (!credentials.token().isEmpty()) {
             var headers = new Metadata();
             headers.put(
                     Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
-                    "Bearer " + pass.token());
+                    "Bearer " + credentials.token());
             builder.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
         }
         // gRPC's own loop would outlive the channel, and the JVM would wait 300 ms for it at exit.
@@ -107,7 +107,7 @@ public final class Connection implements AutoCloseable {
                     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
                 },
                 false,
-                pass.tls() != null);
+                credentials.tls() != null);
     }
 
     private static SslContext sslContext(TlsMaterial tls) {
@@ -197,7 +197,7 @@ public final class Connection implements AutoCloseable {
         ErrorDetail detail = detail(e);
         Status.Code code = e.getStatus().getCode();
         if (detail == null) {
-            return TlsTrouble.explain(name, e.getStatus(), tls)
+            return TlsErrors.explain(name, e.getStatus(), tls)
                     .orElseGet(() -> withoutDetail(e, code));
         }
         ExitCode exitCode =

@@ -98,7 +98,8 @@ class DroppedConnectionTest {
                                 Optional.empty());
                 var way = new Way(controlPlane.port());
                 var connection =
-                        Connection.toServer("127.0.0.1:" + way.server.getLocalPort(), Pass.NONE)) {
+                        Connection.toServer(
+                                "127.0.0.1:" + way.server.getLocalPort(), ClientCredentials.NONE)) {
             HealthGrpc.newStub(connection.channel())
                     .watch(
                             HealthCheckRequest.getDefaultInstance(),

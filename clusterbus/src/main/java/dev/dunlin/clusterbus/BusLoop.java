@@ -173,7 +173,7 @@ final class BusLoop {
             links.add(id, link, null, clock.nowMs());
             feed(new Event.Accepted(id, link.peerIp(), link.localIp(), clock.nowMs()));
         }
-        return new Ear(id);
+        return new LinkEvents(id);
     }
 
     /// Steps the engine with `event`, then with the events that arise in the meantime.
@@ -219,7 +219,7 @@ final class BusLoop {
         switch (effect) {
             case Effect.Persist(var state, boolean fsync) -> file.save(state, fsync);
             case Effect.Connect(LinkId id, NodeId node, String ip, int busPort) -> {
-                BusLink link = network.connect(ip, busPort, new Ear(id));
+                BusLink link = network.connect(ip, busPort, new LinkEvents(id));
                 links.add(id, link, node, clock.nowMs());
             }
             case Effect.LookUp(NodeId node, String name) ->
@@ -292,10 +292,10 @@ final class BusLoop {
     }
 
     /// Turns what happens to a link into events.
-    private final class Ear implements BusLinkListener {
+    private final class LinkEvents implements BusLinkListener {
         private final LinkId id;
 
-        Ear(LinkId id) {
+        LinkEvents(LinkId id) {
             this.id = id;
         }
 

@@ -85,7 +85,7 @@ class HostilePeersTest {
     @Test
     void givenFramesCutAtEveryByte_whenTheSenderLeaves_thenNothingOfThemIsLeft() throws Exception {
         String before = state();
-        byte[] frame = bytes(new Ping(stranger(), Gossip.EMPTY));
+        byte[] frame = bytes(new Ping(unknownNode(), Gossip.EMPTY));
 
         for (int cut = 0; cut < frame.length; cut++) {
             try (var socket = open()) {
@@ -108,7 +108,7 @@ class HostilePeersTest {
     })
     void givenWordOfAHeaderThatIsWrong_whenItComes_thenItIsCountedAndNothingElse(
             int at, int value, DecodeFailure failure) throws Exception {
-        byte[] frame = bytes(new Ping(stranger(), Gossip.EMPTY));
+        byte[] frame = bytes(new Ping(unknownNode(), Gossip.EMPTY));
         ByteBuffer.wrap(frame).putInt(at, value);
         assertRejected(frame, failure);
     }
@@ -124,7 +124,7 @@ class HostilePeersTest {
     })
     void givenFieldOfAHeaderThatIsWrong_whenItComes_thenItIsCountedAndNothingElse(
             int at, int value, DecodeFailure failure) throws Exception {
-        byte[] frame = bytes(new Ping(stranger(), Gossip.EMPTY));
+        byte[] frame = bytes(new Ping(unknownNode(), Gossip.EMPTY));
         ByteBuffer.wrap(frame).putShort(at, (short) value);
         assertRejected(frame, failure);
     }
@@ -132,7 +132,7 @@ class HostilePeersTest {
     @Test
     void givenMessageOfUnknownType_whenItComes_thenItIsSkipped() throws Exception {
         String before = state();
-        byte[] frame = bytes(new Ping(stranger(), Gossip.EMPTY));
+        byte[] frame = bytes(new Ping(unknownNode(), Gossip.EMPTY));
         ByteBuffer.wrap(frame).putShort(TYPE_AT, (short) 99);
         try (var socket = open()) {
             socket.getOutputStream().write(frame);
@@ -160,7 +160,7 @@ class HostilePeersTest {
     void givenThousandHalfOpenConnections_whenTheySendNoMore_thenTheyGoWithoutTakingMemory()
             throws Exception {
         String before = state();
-        byte[] frame = bytes(new Ping(stranger(), Gossip.EMPTY));
+        byte[] frame = bytes(new Ping(unknownNode(), Gossip.EMPTY));
         ByteBuffer.wrap(frame).putInt(LENGTH_AT, 8_000);
         List<Socket> sockets = new ArrayList<>();
         try {
@@ -192,7 +192,7 @@ class HostilePeersTest {
                                 entry(NodeId.random(random), "127.0.0.1", 1, NodeFlags.PRIMARY),
                                 entry(member, "127.0.0.1", 1, NodeFlags.PRIMARY | NodeFlags.FAIL)),
                         List.of(new ForgottenNodeExt(member, 60)));
-        BusHeader header = stranger();
+        BusHeader header = unknownNode();
         try (var socket = open()) {
             for (int i = 0; i < 50; i++) {
                 write(socket, new Ping(header, gossip));
@@ -376,7 +376,7 @@ class HostilePeersTest {
         return node.bus().links().size();
     }
 
-    private BusHeader stranger() {
+    private BusHeader unknownNode() {
         return header(NodeId.random(random), SlotSet.ALL, 99, 1);
     }
 
@@ -411,7 +411,7 @@ class HostilePeersTest {
 
     /// A stranger's PING is answered, which also shows that everything sent before it was processed.
     private void assertConnectionStillWorks(Socket socket) throws IOException {
-        socket.getOutputStream().write(bytes(new Ping(stranger(), Gossip.EMPTY)));
+        socket.getOutputStream().write(bytes(new Ping(unknownNode(), Gossip.EMPTY)));
         assertThat(socket.getInputStream().readNBytes(4))
                 .isEqualTo(new byte[] {'R', 'C', 'm', 'b'});
     }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane;
 
+import dev.dunlin.controlplane.grpc.AccessInterceptor;
 import dev.dunlin.controlplane.grpc.CallMetrics;
 import dev.dunlin.controlplane.grpc.CheckService;
 import dev.dunlin.controlplane.grpc.ClusterService;
 import dev.dunlin.controlplane.grpc.FailoverService;
-import dev.dunlin.controlplane.grpc.Gate;
-import dev.dunlin.controlplane.grpc.Lobby;
 import dev.dunlin.controlplane.grpc.NodeService;
+import dev.dunlin.controlplane.grpc.PendingConnections;
 import dev.dunlin.controlplane.grpc.PlanService;
 import dev.dunlin.controlplane.grpc.WorkflowService;
 import dev.dunlin.controlplane.nodeclient.ClusterReader;
@@ -15,9 +15,9 @@ import dev.dunlin.controlplane.nodeclient.Credentials;
 import dev.dunlin.controlplane.nodeclient.LettuceNodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.observe.ClusterMetrics;
+import dev.dunlin.controlplane.observe.ClusterPoller;
 import dev.dunlin.controlplane.observe.Gauges;
 import dev.dunlin.controlplane.observe.HttpPages;
-import dev.dunlin.controlplane.observe.Lookout;
 import dev.dunlin.controlplane.observe.SecretMetrics;
 import dev.dunlin.controlplane.observe.WorkflowMetrics;
 import dev.dunlin.controlplane.reconcile.Layout;
@@ -29,7 +29,7 @@ import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.KnownNodes;
 import dev.dunlin.controlplane.workflow.Pacer;
-import dev.dunlin.controlplane.workflow.PlanBook;
+import dev.dunlin.controlplane.workflow.PlanCache;
 import dev.dunlin.controlplane.workflow.RetryPolicy;
 import dev.dunlin.controlplane.workflow.WorkflowRunner;
 import dev.dunlin.controlplane.workflow.WorkflowStore;
@@ -68,25 +68,25 @@ public final class ControlPlane implements AutoCloseable {
     private final Server server;
     private final Optional<Reconciler> reconciler;
     private final Renewals renewals;
-    private final Optional<Lobby> lobby;
-    private @Nullable Lookout lookout;
+    private final Optional<PendingConnections> pendingConnections;
+    private @Nullable ClusterPoller poller;
     private @Nullable HttpPages pages;
     private volatile boolean ready;
 
     /// What is needed to keep a cluster in its wanted state: the layout, and the platform that runs its nodes.
-    public record Upkeep(Layout layout, Platform platform) {}
+    public record DesiredState(Layout layout, Platform platform) {}
 
     private ControlPlane(
             Path dataDirectory,
             List<HostPort> seeds,
             NodeLogin login,
-            Door door,
+            GrpcListener listener,
             Renewals renewals,
             @Nullable InetSocketAddress httpAddress,
-            Optional<Upkeep> upkeep)
+            Optional<DesiredState> desiredState)
             throws IOException {
         this.renewals = renewals;
-        lobby = door.lobby();
+        pendingConnections = listener.pendingConnections();
         var credentials = Credentials.of(login, renewals);
         Files.createDirectories(dataDirectory);
         store = new WorkflowStore(dataDirectory.resolve("workflows"));
@@ -104,9 +104,9 @@ public final class ControlPlane implements AutoCloseable {
                         Pacer.SYSTEM,
                         RetryPolicy.DEFAULT,
                         Thread.ofVirtual().factory());
-        var changes = new Changes(client, known, new PlanBook(), runner);
+        var changes = new Changes(client, known, new PlanCache(), runner);
         reconciler =
-                upkeep.map(wanted ->
+                desiredState.map(wanted ->
                         new Reconciler(
                                 wanted.layout(),
                                 client,
@@ -116,7 +116,7 @@ public final class ControlPlane implements AutoCloseable {
                                 wanted.platform(),
                                 Pacer.SYSTEM,
                                 Executors::newVirtualThreadPerTaskExecutor));
-        Gate gate = door.gate();
+        AccessInterceptor access = listener.access();
         List<BindableService> services =
                 List.of(
                         new ClusterService(
@@ -125,21 +125,21 @@ public final class ControlPlane implements AutoCloseable {
                                 () -> reconciler.map(Reconciler::status).orElse("")),
                         new NodeService(changes),
                         new PlanService(changes),
-                        new WorkflowService(changes, runner, gate),
+                        new WorkflowService(changes, runner, access),
                         new FailoverService(changes),
                         new CheckService(changes, runner),
                         health.getHealthService(),
                         ProtoReflectionServiceV1.newInstance());
-        ServerBuilder<?> builder = door.builder();
-        services.stream().map(gate::guard).forEach(builder::addService);
+        ServerBuilder<?> builder = listener.builder();
+        services.stream().map(access::guard).forEach(builder::addService);
         if (httpAddress != null) {
             var registry = new PrometheusRegistry();
             pages = new HttpPages(httpAddress, registry, () -> ready);
-            lookout = new Lookout(changes, runner);
+            poller = new ClusterPoller(changes, runner);
             var gauges = new Gauges(registry);
-            ClusterMetrics.register(gauges, lookout);
+            ClusterMetrics.register(gauges, poller);
             WorkflowMetrics.register(gauges, runner);
-            SecretMetrics.register(gauges, renewals, door.tls(), credentials.tls());
+            SecretMetrics.register(gauges, renewals, listener.tls(), credentials.tls());
             builder.addStreamTracerFactory(new CallMetrics(registry));
         }
         server = builder.executor(calls).maxInboundMessageSize(MESSAGE_BYTES_MAX).build();
@@ -152,17 +152,18 @@ public final class ControlPlane implements AutoCloseable {
     /// Starts a control plane that listens where `options` say.
     ///
     /// Throws [IOException] when a port is taken, a file is unusable, or another control plane uses the directory.
-    public static ControlPlane listen(Options options, Optional<Upkeep> upkeep) throws IOException {
+    public static ControlPlane listen(Options options, Optional<DesiredState> desiredState)
+            throws IOException {
         var renewals = new Renewals();
         try {
             return new ControlPlane(
                     options.dataDirectory(),
                     options.seeds(),
                     options.login(),
-                    Door.of(options, renewals),
+                    GrpcListener.of(options, renewals),
                     renewals,
                     options.httpListen(),
-                    upkeep);
+                    desiredState);
         } catch (IOException e) {
             renewals.close();
             throw e;
@@ -179,7 +180,7 @@ public final class ControlPlane implements AutoCloseable {
                     dataDirectory,
                     seeds,
                     login,
-                    Door.inProcess(name),
+                    GrpcListener.inProcess(name),
                     renewals,
                     null,
                     Optional.empty());
@@ -204,8 +205,8 @@ public final class ControlPlane implements AutoCloseable {
     public void close() {
         ready = false;
         health.enterTerminalState();
-        if (lookout != null) {
-            lookout.close();
+        if (poller != null) {
+            poller.close();
         }
         reconciler.ifPresent(Reconciler::close);
         runner.close();
@@ -219,7 +220,7 @@ public final class ControlPlane implements AutoCloseable {
             server.shutdownNow();
         }
         calls.shutdownNow();
-        lobby.ifPresent(Lobby::close);
+        pendingConnections.ifPresent(PendingConnections::close);
         client.close();
         renewals.close();
         if (pages != null) {

@@ -35,7 +35,7 @@ public final class Main {
         setUpLog(options.logFormat());
         var log = LoggerFactory.getLogger(Main.class);
         try {
-            var controlPlane = ControlPlane.listen(options, upkeep(options));
+            var controlPlane = ControlPlane.listen(options, desiredState(options));
             Runtime.getRuntime().addShutdownHook(new Thread(controlPlane::close, "stop"));
             log.info(
                     "control plane ready host={} port={} data_dir={} seeds={}",
@@ -62,10 +62,10 @@ public final class Main {
         SLF4JBridgeHandler.install();
     }
 
-    private static Optional<ControlPlane.Upkeep> upkeep(Options options) {
+    private static Optional<ControlPlane.DesiredState> desiredState(Options options) {
         return Optional.ofNullable(options.layout())
                 .map(layout ->
-                        new ControlPlane.Upkeep(
+                        new ControlPlane.DesiredState(
                                 layout,
                                 options.kubernetes() == null
                                         ? Platform.NONE

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
-import dev.dunlin.backup.run.Trouble;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.persistence.aof.AofFormatException;
 import dev.dunlin.node.persistence.aof.AofReader;
@@ -45,8 +45,8 @@ public final class FileInput implements Input {
         Path named = Files.isDirectory(path) ? manifestIn(path) : path;
         for (Path part : isManifest(named) ? listedIn(named) : List.of(named)) {
             if (!Files.isRegularFile(part)) {
-                throw new Trouble(
-                        Trouble.Kind.NOT_FOUND,
+                throw new BackupException(
+                        BackupException.Kind.NOT_FOUND,
                         "there is no file " + part,
                         "name an RDB file or an append-only file, or a running server with --from HOST:PORT");
             }
@@ -66,8 +66,8 @@ public final class FileInput implements Input {
         try (Stream<Path> files = Files.list(folder)) {
             List<Path> found = files.filter(FileInput::isManifest).limit(2).toList();
             if (found.size() != 1) {
-                throw new Trouble(
-                        Trouble.Kind.NOT_FOUND,
+                throw new BackupException(
+                        BackupException.Kind.NOT_FOUND,
                         folder + " does not have exactly one manifest of an append-only file",
                         "name the dump.rdb, appendonlydir or manifest itself; for a backup, use clusterctl restore");
             }
@@ -125,8 +125,8 @@ public final class FileInput implements Input {
                 String nextStep = e.nextStep();
                 throw nextStep == null
                         ? damaged(part.path(), String.valueOf(e.getMessage()))
-                        : new Trouble(
-                                Trouble.Kind.PRECONDITION,
+                        : new BackupException(
+                                BackupException.Kind.PRECONDITION,
                                 "cannot import " + part.path() + ": " + e.reason(),
                                 nextStep);
             } catch (AofFormatException e) {
@@ -181,9 +181,9 @@ public final class FileInput implements Input {
         }
     }
 
-    private static Trouble damaged(Path file, String why) {
-        return new Trouble(
-                Trouble.Kind.DAMAGED,
+    private static BackupException damaged(Path file, String why) {
+        return new BackupException(
+                BackupException.Kind.DAMAGED,
                 "cannot import " + file + ": " + why,
                 "take another copy; dunlin-node check-rdb and check-aof tell more");
     }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
-import dev.dunlin.backup.run.Trouble;
-import dev.dunlin.backup.server.Cut;
+import dev.dunlin.backup.server.ClusterSnapshot;
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 ///
 /// Thread: the caller's, which watches those of the [ServerInput]s.
 public final class LiveImport {
-    private static final Duration LOOK_PERIOD = Duration.ofMillis(20);
+    private static final Duration POLL_PERIOD = Duration.ofMillis(20);
     private static final Duration ROUND_PERIOD = Duration.ofMillis(200);
     private static final Duration IN_SYNC_DELAY_MAX = Duration.ofSeconds(1);
     private static final Duration STALL_MAX = Duration.ofMinutes(3);
@@ -50,30 +50,33 @@ public final class LiveImport {
     }
 
     /// Copies the data as it is now.
-    public Tally copy() throws IOException {
+    public LoadCounts copy() throws IOException {
         requireApart(load.target());
         try (var open = new Resources()) {
             List<ServerInput> inputs;
-            try (Cut cut = Cut.take(source, Cut.Wish.DATA, progress)) {
-                inputs = download(cut, open, _ -> {});
+            try (ClusterSnapshot clusterSnapshot =
+                    ClusterSnapshot.take(source, ClusterSnapshot.Content.DATA, progress)) {
+                inputs = download(clusterSnapshot, open, _ -> {});
             }
             return load.run(inputs);
         }
     }
 
     /// Copies the data, and then all writes until `end` is due.
-    public Tally follow(Switch end) throws IOException {
+    public LoadCounts follow(Cutover end) throws IOException {
         Target target = load.target();
         requireApart(target);
         Pass pass;
         boolean atRest;
         try (var open = new Resources();
-                Cut cut = Cut.take(source, Cut.Wish.DATA_AND_WRITES, progress);
+                ClusterSnapshot clusterSnapshot =
+                        ClusterSnapshot.take(
+                                source, ClusterSnapshot.Content.DATA_AND_WRITES, progress);
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             try {
                 List<ServerInput> inputs =
                         download(
-                                cut,
+                                clusterSnapshot,
                                 open,
                                 input -> {
                                     start(threads, input::receiveWrites);
@@ -85,7 +88,7 @@ public final class LiveImport {
                 var phase = load.begin("writing", inputs);
                 inputs.forEach(input -> start(threads, () -> input.follow(pass, phase)));
                 while (!inputs.stream().allMatch(ServerInput::isLoaded)) {
-                    pause(LOOK_PERIOD);
+                    pause(POLL_PERIOD);
                 }
                 keepUp(inputs, pass, end);
                 atRest = finish(inputs, pass.tally());
@@ -99,8 +102,8 @@ public final class LiveImport {
         }
         load.releaseTimes(pass);
         if (!atRest) {
-            throw new Trouble(
-                    Trouble.Kind.PRECONDITION,
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
                     "the import has ended while clients still write to the source",
                     "if their later writes matter, import again with --flush, and stop them before the switch");
         }
@@ -108,7 +111,7 @@ public final class LiveImport {
     }
 
     private void requireApart(Target target) throws IOException {
-        for (Shard shard : source.patiently(progress, source::shards)) {
+        for (Shard shard : source.withRetries(progress, source::shards)) {
             ServerInfo info = source.info(shard);
             for (Shard other : target.shards()) {
                 // A replica has the replication id of its primary.
@@ -116,8 +119,8 @@ public final class LiveImport {
                         .info(other)
                         .text("master_replid")
                         .equals(info.text("master_replid"))) {
-                    throw new Trouble(
-                            Trouble.Kind.USAGE,
+                    throw new BackupException(
+                            BackupException.Kind.USAGE,
                             "the source " + shard.address() + " belongs to the target",
                             "--from names the old server, and --seed the new one");
                 }
@@ -125,12 +128,13 @@ public final class LiveImport {
         }
     }
 
-    private List<ServerInput> download(Cut cut, Resources open, Consumer<ServerInput> then)
+    private List<ServerInput> download(
+            ClusterSnapshot clusterSnapshot, Resources open, Consumer<ServerInput> then)
             throws IOException {
-        var phase = progress.begin("fetching", cut.keys());
+        var phase = progress.begin("fetching", clusterSnapshot.keys());
         return Parallel.map(
-                cut.snapshots(),
-                cut.snapshots().size(),
+                clusterSnapshot.snapshots(),
+                clusterSnapshot.snapshots().size(),
                 snapshot -> {
                     var input = new ServerInput(snapshot, scratch, open);
                     input.download(phase);
@@ -139,8 +143,8 @@ public final class LiveImport {
                 });
     }
 
-    private void keepUp(List<ServerInput> inputs, Pass pass, Switch end) throws IOException {
-        Tally tally = pass.tally();
+    private void keepUp(List<ServerInput> inputs, Pass pass, Cutover end) throws IOException {
+        LoadCounts tally = pass.tally();
         progress.begin("catching up", 0);
         Duration delay;
         do {
@@ -172,7 +176,7 @@ public final class LiveImport {
     }
 
     /// Copies the rest. {@return whether clients have stopped writing} A signal may come from anywhere, so it does not prove that.
-    private boolean finish(List<ServerInput> inputs, Tally tally) throws IOException {
+    private boolean finish(List<ServerInput> inputs, LoadCounts tally) throws IOException {
         catchUp(inputs);
         long writes = tally.ofClients().sum();
         pause(ROUND_PERIOD);
@@ -204,15 +208,15 @@ public final class LiveImport {
                 movedNs = System.nanoTime();
             }
             if (since(movedNs).compareTo(STALL_MAX) > 0) {
-                throw new Trouble(
-                        Trouble.Kind.FAILED,
+                throw new BackupException(
+                        BackupException.Kind.FAILED,
                         "the writes of the source have stopped arriving",
                         "see the log of the source");
             }
             if (since(beganNs).compareTo(IN_SYNC_DELAY_MAX) > 0) {
                 progress.detail("more than " + since(beganNs).toSeconds() + " s behind");
             }
-            pause(LOOK_PERIOD);
+            pause(POLL_PERIOD);
         }
     }
 

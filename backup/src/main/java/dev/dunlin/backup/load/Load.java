@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
-import dev.dunlin.backup.run.Trouble;
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
@@ -22,7 +22,7 @@ public final class Load {
     public enum State {
         UNCHANGED,
         PARTIAL,
-        /// It has a part of the data, with [HeldTimes].
+        /// It has a part of the data, with [DeferredExpiry].
         PARTIAL_TIMES_HELD,
         /// It has all data, but not all expiry times are right yet.
         TIMES_HELD,
@@ -46,7 +46,7 @@ public final class Load {
     }
 
     /// {@return what was written, or would be in a dry run}
-    public Tally run(List<? extends Input> inputs) throws IOException {
+    public LoadCounts run(List<? extends Input> inputs) throws IOException {
         Pass trial = check(target(), inputs);
         if (options.dryRun()) {
             return trial.tally();
@@ -70,11 +70,11 @@ public final class Load {
 
     /// {@return the target, once it is at rest} Throws if it must be empty and is not.
     Target target() throws IOException {
-        Target target = servers.patiently(progress, () -> new Target(servers));
+        Target target = servers.withRetries(progress, () -> new Target(servers));
         long keys = target.sum(ServerInfo::keys);
         if (keys > 0 && options.existing() == LoadOptions.Existing.REFUSE) {
-            throw new Trouble(
-                    Trouble.Kind.PRECONDITION,
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
                     "the target is not empty: it has " + keys + (keys == 1 ? " key" : " keys"),
                     "--flush deletes them first; --merge keeps them, and replaces those of the same name");
         }
@@ -93,16 +93,16 @@ public final class Load {
                         options,
                         inputs.size() == 1 && options.existing() != LoadOptions.Existing.MERGE,
                         null,
-                        new Tally());
+                        new LoadCounts());
         var phase = begin("checking", inputs);
-        List<Survey> surveys =
+        List<DryRunOutput> dryRuns =
                 Parallel.map(
                         inputs,
                         INPUTS_AT_ONCE,
                         input -> {
-                            var survey = new Survey(target);
-                            input.read(new Replay(trial, input, survey), phase);
-                            return survey;
+                            var dryRun = new DryRunOutput(target);
+                            input.read(new Replay(trial, input, dryRun), phase);
+                            return dryRun;
                         });
         long inexact = trial.tally().inexactStreams().sum();
         if (inexact > 0) {
@@ -111,14 +111,14 @@ public final class Load {
                             + inexact
                             + " of them");
         }
-        List<SlotSet> slots = surveys.stream().map(Survey::slots).toList();
+        List<SlotSet> slots = dryRuns.stream().map(DryRunOutput::slots).toList();
         for (int i = 0; i < slots.size(); i++) {
             for (int j = 0; j < i; j++) {
                 // Nothing tells whose value is newer, and the DEL of a slot's old owner would
                 // delete the key of its new one.
                 if (slots.get(i).intersects(slots.get(j))) {
-                    throw new Trouble(
-                            Trouble.Kind.PRECONDITION,
+                    throw new BackupException(
+                            BackupException.Kind.PRECONDITION,
                             inputs.get(j).name()
                                     + " and "
                                     + inputs.get(i).name()
@@ -128,7 +128,7 @@ public final class Load {
                 }
             }
         }
-        new MemoryCheck(target, options, progress).run(surveys);
+        new MemoryCheck(target, options, progress).run(dryRuns);
         return trial;
     }
 
@@ -136,20 +136,24 @@ public final class Load {
     Pass prepare(Pass trial, boolean withLog) throws IOException {
         Target target = target();
         if (withLog) {
-            TimeRelease.check(target);
+            ExpiryRestorer.check(target);
         }
         evictedBefore = evicted(target);
         boolean flush = options.existing() == LoadOptions.Existing.FLUSH;
-        long doomed = flush ? target.sum(ServerInfo::keys) : 0;
-        if (doomed > 0) {
-            options.approveFlush().accept(doomed);
+        long toDelete = flush ? target.sum(ServerInfo::keys) : 0;
+        if (toDelete > 0) {
+            options.approveFlush().accept(toDelete);
         }
         state = withLog ? State.PARTIAL_TIMES_HELD : State.PARTIAL;
         if (flush) {
             target.flush();
         }
         return new Pass(
-                target, options, trial.alone(), withLog ? new HeldTimes() : null, new Tally());
+                target,
+                options,
+                trial.alone(),
+                withLog ? new DeferredExpiry() : null,
+                new LoadCounts());
     }
 
     /// Throws if the target may have lost what it has acknowledged.
@@ -159,8 +163,8 @@ public final class Load {
         for (Shard shard : pass.target().shards()) {
             NodeMemory memory = NodeMemory.of(servers.info(shard).fields());
             if (memory.evicts() && memory.usedBytes() > memory.limitBytes()) {
-                throw new Trouble(
-                        Trouble.Kind.FAILED,
+                throw new BackupException(
+                        BackupException.Kind.FAILED,
                         shard.address() + " is over its maxmemory, and is about to evict keys",
                         "raise maxmemory, or add shards");
             }
@@ -171,8 +175,8 @@ public final class Load {
     void requireNoEvictions(Pass pass) throws IOException {
         long evicted = evicted(pass.target()) - evictedBefore;
         if (evicted > 0) {
-            throw new Trouble(
-                    Trouble.Kind.FAILED,
+            throw new BackupException(
+                    BackupException.Kind.FAILED,
                     "the target has evicted " + evicted + " keys to make room",
                     "raise maxmemory, or add shards");
         }
@@ -180,7 +184,7 @@ public final class Load {
 
     void releaseTimes(Pass pass) throws IOException {
         if (pass.held() != null && pass.held().holdsAny()) {
-            TimeRelease.run(servers, pass.held().holdsFields(), progress);
+            ExpiryRestorer.run(servers, pass.held().holdsFields(), progress);
         }
         state = State.COMPLETE;
     }
@@ -188,9 +192,9 @@ public final class Load {
     /// Does the last step of an import that has failed or was killed.
     public void releaseTimes() throws IOException {
         boolean fields =
-                servers.patiently(progress, () -> new Target(servers)).hasCommand("HPEXPIRETIME");
+                servers.withRetries(progress, () -> new Target(servers)).hasCommand("HPEXPIRETIME");
         state = State.TIMES_HELD;
-        TimeRelease.run(servers, fields, progress);
+        ExpiryRestorer.run(servers, fields, progress);
         state = State.COMPLETE;
     }
 

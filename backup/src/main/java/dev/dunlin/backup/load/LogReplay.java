@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
-import dev.dunlin.backup.run.Trouble;
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.node.persistence.rdb.ValueCommands;
 import java.io.IOException;
@@ -138,9 +138,9 @@ final class LogReplay {
         };
     }
 
-    private Trouble refused(List<byte[]> command, String why) {
-        return new Trouble(
-                Trouble.Kind.PRECONDITION,
+    private BackupException refused(List<byte[]> command, String why) {
+        return new BackupException(
+                BackupException.Kind.PRECONDITION,
                 CommandText.shown(command) + " of " + input.name() + " " + why,
                 "import a snapshot instead: an RDB file, the append-only file right after BGREWRITEAOF, or --from without --follow");
     }

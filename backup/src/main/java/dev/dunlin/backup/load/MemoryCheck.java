@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
-import dev.dunlin.backup.run.Trouble;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.controlplane.nodeclient.NodeMemory;
@@ -25,13 +25,13 @@ final class MemoryCheck {
     }
 
     /// Throws if a shard cannot hold its part, and warns if that is in doubt.
-    void run(List<Survey> surveys) throws IOException {
+    void run(List<DryRunOutput> dryRuns) throws IOException {
         for (int i = 0; i < target.shards().size(); i++) {
             long snapshotBytes = 0;
             long logBytes = 0;
-            for (Survey survey : surveys) {
-                snapshotBytes += survey.footprint(i).snapshotBytes();
-                logBytes += survey.footprint(i).logBytes();
+            for (DryRunOutput dryRun : dryRuns) {
+                snapshotBytes += dryRun.footprint(i).snapshotBytes();
+                logBytes += dryRun.footprint(i).logBytes();
             }
             if (snapshotBytes + logBytes > 0) {
                 check(target.shards().get(i), snapshotBytes, logBytes);
@@ -71,10 +71,10 @@ final class MemoryCheck {
         }
     }
 
-    private void compare(String node, long likely, long most, long limit) throws Trouble {
+    private void compare(String node, long likely, long most, long limit) throws BackupException {
         if (!NodeMemory.fits(likely, limit) && !options.skipMemoryCheck()) {
-            throw new Trouble(
-                    Trouble.Kind.PRECONDITION,
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
                     "not enough memory: " + NodeMemory.comparison(node, likely, limit),
                     "raise maxmemory, or add shards; if the estimate is too high, --skip-memory-check tries anyway");
         }

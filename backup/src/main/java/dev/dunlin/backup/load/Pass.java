@@ -9,7 +9,11 @@ import org.jspecify.annotations.Nullable;
 /// @param alone whether everything in the target comes from one input, whose FLUSHALL may then empty it
 /// @param held null when no log of writes follows the snapshots
 record Pass(
-        Target target, LoadOptions options, boolean alone, @Nullable HeldTimes held, Tally tally) {
+        Target target,
+        LoadOptions options,
+        boolean alone,
+        @Nullable DeferredExpiry held,
+        LoadCounts tally) {
     static final int LEFT_OUT = -1;
 
     /// {@return the target's database for one of the source, or [#LEFT_OUT]}

@@ -111,7 +111,7 @@ final class Pipelines implements Output, Closeable {
                 // Each shard of a source deletes the same library, and only the first finds it.
                 if (link.reply() instanceof Link.Refusal refusal
                         && !refusal.text().equals("ERR Library not found")) {
-                    throw link.trouble(CommandText.shown(command), refusal);
+                    throw link.error(CommandText.shown(command), refusal);
                 }
             }
             answeredNs = System.nanoTime();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
-import dev.dunlin.backup.run.Trouble;
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.node.persistence.rdb.LongString;
 import dev.dunlin.node.persistence.rdb.RdbLimits;
@@ -126,8 +126,8 @@ public final class Replay {
             case RdbValue.Collection collection -> commands.collection(key, collection);
             case RdbValue.StreamParts parts -> stream(key, parts, reader);
             case RdbValue.Opaque(String module) ->
-                    throw new Trouble(
-                            Trouble.Kind.PRECONDITION,
+                    throw new BackupException(
+                            BackupException.Kind.PRECONDITION,
                             "the key "
                                     + CommandText.shown(key)
                                     + " of "
@@ -169,8 +169,8 @@ public final class Replay {
     private void restore(byte[] key, RdbReader reader) throws IOException {
         byte[] payload = reader.payload();
         if (payload == null) {
-            throw new Trouble(
-                    Trouble.Kind.PRECONDITION,
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
                     "the key "
                             + CommandText.shown(key)
                             + " of "

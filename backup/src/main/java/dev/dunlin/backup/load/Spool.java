@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.ScratchFile;
-import dev.dunlin.backup.run.Trouble;
 import java.io.IOException;
 
 /// The writes of a source that wait for the target, in a ring on disk. If they waited at the source, they would take its memory, and it
@@ -23,8 +23,8 @@ final class Spool {
 
     synchronized void add(byte[] bytes, int index, int count) throws IOException {
         if (waiting + count > capacity) {
-            throw new Trouble(
-                    Trouble.Kind.FAILED,
+            throw new BackupException(
+                    BackupException.Kind.FAILED,
                     "the target has fallen "
                             + (capacity >> 20)
                             + " MB behind the writes of the source",

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
-import dev.dunlin.backup.run.Trouble;
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
@@ -84,8 +84,8 @@ final class Target {
         for (Shard shard : shards) {
             if (servers.ask(shard.address(), link -> link.attempt("SELECT", database))
                     instanceof Link.Refusal(String why)) {
-                throw new Trouble(
-                        Trouble.Kind.PRECONDITION,
+                throw new BackupException(
+                        BackupException.Kind.PRECONDITION,
                         "the data uses database "
                                 + database
                                 + ", which "
@@ -107,8 +107,8 @@ final class Target {
 
     void requireCommand(String name) throws IOException {
         if (!hasCommand(name)) {
-            throw new Trouble(
-                    Trouble.Kind.PRECONDITION,
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
                     "the data needs the command " + name + ", which the target does not have",
                     "take a newer target; if it is a command of a module, --skip-modules leaves it out");
         }

@@ -31,9 +31,9 @@ public final class ScratchFile implements Closeable {
         }
     }
 
-    private static Trouble unwritable(Path folder, IOException cause) {
-        return new Trouble(
-                Trouble.Kind.FAILED,
+    private static BackupException unwritable(Path folder, IOException cause) {
+        return new BackupException(
+                BackupException.Kind.FAILED,
                 "cannot write a temporary file in " + folder + ": " + cause,
                 "set TMPDIR to a folder with room");
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// What every backup, restore and import needs while it runs.
 ///
-/// Read first: [Trouble], [Progress], [Parallel].
+/// Read first: [BackupException], [Progress], [Parallel].
 @NullMarked
 package dev.dunlin.backup.run;
 

@@ -3,7 +3,7 @@ package dev.dunlin.backup.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.backup.run.Trouble;
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.node.persistence.rdb.RdbLimits;
 import dev.dunlin.node.persistence.rdb.ValueCommands;
@@ -64,7 +64,7 @@ public final class Link implements Closeable {
     public Object call(Object... words) throws IOException {
         Object reply = attempt(words);
         if (reply instanceof Refusal refusal) {
-            throw trouble(words[0].toString(), refusal);
+            throw error(words[0].toString(), refusal);
         }
         return reply;
     }
@@ -85,29 +85,33 @@ public final class Link implements Closeable {
     }
 
     /// {@return what it means that the server has refused `what`}
-    public Trouble trouble(String what, Refusal refusal) {
+    public BackupException error(String what, Refusal refusal) {
         String text = address + " refuses " + what + ": " + refusal.text();
         return switch (refusal.text().split(" ", 2)[0]) {
             case "NOAUTH", "WRONGPASS" ->
-                    new Trouble(
-                            Trouble.Kind.DENIED,
+                    new BackupException(
+                            BackupException.Kind.DENIED,
                             text,
                             "check --password-file and --user; for the source of an import, --from-password-file and --from-user");
             case "NOPERM" ->
-                    new Trouble(
-                            Trouble.Kind.DENIED,
+                    new BackupException(
+                            BackupException.Kind.DENIED,
                             text,
                             "give the user the rights that docs/backup.md lists");
             case "LOADING", "CLUSTERDOWN", "MOVED", "ASK", "TRYAGAIN", "NOMASTERLINK", "BUSY" ->
-                    new Trouble(
-                            Trouble.Kind.UNSETTLED,
+                    new BackupException(
+                            BackupException.Kind.UNSETTLED,
                             text,
                             "try again when clusterctl check finds nothing and no slots move");
-            case "OOM" -> new Trouble(Trouble.Kind.FAILED, text, "raise maxmemory, or add shards");
-            case "READONLY" -> new Trouble(Trouble.Kind.PRECONDITION, text, "name its primary");
+            case "OOM" ->
+                    new BackupException(
+                            BackupException.Kind.FAILED, text, "raise maxmemory, or add shards");
+            case "READONLY" ->
+                    new BackupException(
+                            BackupException.Kind.PRECONDITION, text, "name its primary");
             default ->
-                    new Trouble(
-                            Trouble.Kind.FAILED,
+                    new BackupException(
+                            BackupException.Kind.FAILED,
                             text,
                             "see that server's version, settings and log");
         };
@@ -126,7 +130,7 @@ public final class Link implements Closeable {
             case '$' -> bulk(length(rest));
             case '*' -> {
                 if (depth == DEPTH_MAX) {
-                    throw stranger();
+                    throw notRedis();
                 }
                 List<Object> items = new ArrayList<>();
                 for (int left = length(rest); left > 0; left--) {
@@ -134,28 +138,28 @@ public final class Link implements Closeable {
                 }
                 yield items;
             }
-            default -> throw stranger();
+            default -> throw notRedis();
         };
     }
 
-    private int length(String digits) throws Trouble {
+    private int length(String digits) throws BackupException {
         try {
             return Integer.parseInt(digits);
         } catch (NumberFormatException _) {
-            throw stranger();
+            throw notRedis();
         }
     }
 
     private String bulk(int bytes) throws IOException {
         if (bytes > RdbLimits.DEFAULT.stringBytesMax()) {
-            throw stranger();
+            throw notRedis();
         }
         var text = new StringBuilder();
         while (text.length() < bytes) {
             text.append(next());
         }
         if (bytes >= 0 && (next() != '\r' || next() != '\n')) {
-            throw stranger();
+            throw notRedis();
         }
         return text.toString();
     }
@@ -172,16 +176,16 @@ public final class Link implements Closeable {
                 line.append(c);
             }
         }
-        throw stranger();
+        throw notRedis();
     }
 
     private char next() throws IOException {
         return (char) (wire.received().get() & 0xff);
     }
 
-    Trouble stranger() {
-        return new Trouble(
-                Trouble.Kind.FAILED,
+    BackupException notRedis() {
+        return new BackupException(
+                BackupException.Kind.FAILED,
                 address + " does not answer as Redis does",
                 "name the port that clients use");
     }

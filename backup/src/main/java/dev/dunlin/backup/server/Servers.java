@@ -3,9 +3,9 @@ package dev.dunlin.backup.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
-import dev.dunlin.backup.run.Trouble;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.nodeclient.ClusterNodesParser;
 import dev.dunlin.controlplane.secrets.NodeLogin;
@@ -40,17 +40,17 @@ public final class Servers implements Closeable {
     private final String user;
     private final List<String> passwords;
     private final @Nullable SSLContext tls;
-    private final Duration patience;
+    private final Duration retryTimeout;
     private final Map<HostPort, Link> links = new HashMap<>();
 
     /// @param seeds `HOST:PORT` of at least one node; the first that answers counts
-    /// @param patience how long to wait for nodes that are down and slots that move
-    public Servers(List<String> seeds, NodeLogin login, Duration patience) throws IOException {
+    /// @param retryTimeout how long to wait for nodes that are down and slots that move
+    public Servers(List<String> seeds, NodeLogin login, Duration retryTimeout) throws IOException {
         for (String text : seeds) {
             HostPort seed = HostPort.parse(text);
             if (seed == null) {
-                throw new Trouble(
-                        Trouble.Kind.USAGE,
+                throw new BackupException(
+                        BackupException.Kind.USAGE,
                         "the address of a server must be HOST:PORT",
                         "write it like 127.0.0.1:6379");
             }
@@ -59,7 +59,7 @@ public final class Servers implements Closeable {
         this.user = login.user();
         this.passwords = login.passwords().all();
         this.tls = login.tls() == null ? null : login.tls().load().context();
-        this.patience = patience;
+        this.retryTimeout = retryTimeout;
     }
 
     /// {@return a new connection, which the caller closes}
@@ -88,7 +88,7 @@ public final class Servers implements Closeable {
         }
         // Any other error may mean that the server needs no password. The next command shows that.
         if (reply instanceof Link.Refusal refusal && refusal.text().startsWith("WRONGPASS")) {
-            throw link.trouble("the password", refusal);
+            throw link.error("the password", refusal);
         }
     }
 
@@ -118,8 +118,8 @@ public final class Servers implements Closeable {
         HostPort seed = seed();
         ServerInfo info = ask(seed, Link::info);
         if (!info.text("sentinel_masters").isEmpty()) {
-            throw new Trouble(
-                    Trouble.Kind.USAGE,
+            throw new BackupException(
+                    BackupException.Kind.USAGE,
                     seed + " is a Sentinel, which has no data",
                     "name the primary; SENTINEL GET-MASTER-ADDR-BY-NAME tells its address");
         }
@@ -180,7 +180,8 @@ public final class Servers implements Closeable {
         return seeds.getLast();
     }
 
-    private static Shard shard(HostPort address, ServerInfo info, SlotSet slots) throws Trouble {
+    private static Shard shard(HostPort address, ServerInfo info, SlotSet slots)
+            throws BackupException {
         if (info.number("loading") != 0) {
             throw unsettled(address + " is loading its data");
         }
@@ -192,7 +193,7 @@ public final class Servers implements Closeable {
                 nodes(link).stream()
                         .filter(node -> node.flags().isMyself())
                         .findAny()
-                        .orElseThrow(link::stranger);
+                        .orElseThrow(link::notRedis);
         if (!own.openSlots().isEmpty()) {
             throw unsettled(
                     "slot "
@@ -210,31 +211,31 @@ public final class Servers implements Closeable {
         try {
             return ClusterNodesParser.parse(link.call("CLUSTER", "NODES").toString());
         } catch (IllegalArgumentException _) {
-            throw link.stranger();
+            throw link.notRedis();
         }
     }
 
-    static Trouble unsettled(String what) {
-        return new Trouble(
-                Trouble.Kind.UNSETTLED,
+    static BackupException unsettled(String what) {
+        return new BackupException(
+                BackupException.Kind.UNSETTLED,
                 what,
                 "try again when clusterctl check finds nothing and no slots move");
     }
 
     /// {@return the result of the first attempt that finds the cluster at rest}
-    public <T> T patiently(Progress progress, Attempt<T> attempt) throws IOException {
+    public <T> T withRetries(Progress progress, Attempt<T> attempt) throws IOException {
         long beganNs = System.nanoTime();
         for (int tries = 1; ; tries++) {
             try {
                 return attempt.run();
-            } catch (Trouble e) {
-                if (e.kind() != Trouble.Kind.UNSETTLED
-                        || System.nanoTime() - beganNs >= patience.toNanos()) {
+            } catch (BackupException e) {
+                if (e.kind() != BackupException.Kind.UNSETTLED
+                        || System.nanoTime() - beganNs >= retryTimeout.toNanos()) {
                     throw e;
                 }
                 if (tries == 1) {
                     progress.note(
-                            "waiting up to " + patience.toSeconds() + " s: " + e.getMessage());
+                            "waiting up to " + retryTimeout.toSeconds() + " s: " + e.getMessage());
                 }
                 progress.detail(String.valueOf(e.getMessage()));
             }

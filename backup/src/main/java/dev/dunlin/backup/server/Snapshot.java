@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.server;
 
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
-import dev.dunlin.backup.run.Trouble;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.node.persistence.rdb.RdbFormatException;
 import dev.dunlin.node.persistence.rdb.RdbLimits;
@@ -41,13 +41,13 @@ public final class Snapshot {
     private final long offset;
 
     /// Returns when the server has begun the snapshot.
-    Snapshot(Shard shard, Link link, Cut.Wish wish) throws IOException {
+    Snapshot(Shard shard, Link link, ClusterSnapshot.Content content) throws IOException {
         this.shard = shard;
         this.link = link;
         ServerInfo before = link.info();
         keys = before.keys();
-        boolean withWrites = wish == Cut.Wish.DATA_AND_WRITES;
-        if (wish != Cut.Wish.SAVED_DATA) {
+        boolean withWrites = content == ClusterSnapshot.Content.DATA_AND_WRITES;
+        if (content != ClusterSnapshot.Content.SAVED_DATA) {
             link.call("REPLCONF", "capa", "eof");
         }
         link.call("REPLCONF", "capa", "psync2", "capa", "dunlin-field-times");
@@ -59,7 +59,7 @@ public final class Snapshot {
         }
         Matcher answer = FULL_SYNC.matcher(link.call("PSYNC", "?", -1).toString());
         if (!answer.matches()) {
-            throw link.stranger();
+            throw link.notRedis();
         }
         offset = Long.parseLong(answer.group(1));
         if (!withWrites && offset < before.offset()) {
@@ -131,15 +131,15 @@ public final class Snapshot {
     }
 
     /// {@return the error for data of this server that makes no sense}
-    public Trouble unreadable(Exception cause) {
+    public BackupException unreadable(Exception cause) {
         if (cause instanceof RdbFormatException format && format.nextStep() != null) {
-            return new Trouble(
-                    Trouble.Kind.PRECONDITION,
+            return new BackupException(
+                    BackupException.Kind.PRECONDITION,
                     "cannot read the data of " + shard.address() + ": " + format.reason(),
                     format.nextStep());
         }
-        return new Trouble(
-                Trouble.Kind.FAILED,
+        return new BackupException(
+                BackupException.Kind.FAILED,
                 "cannot read the data of " + shard.address() + ": " + cause.getMessage(),
                 "see that server's log, and the versions in docs/backup.md");
     }

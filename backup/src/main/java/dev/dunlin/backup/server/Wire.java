@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.server;
 
-import dev.dunlin.backup.run.Trouble;
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -42,8 +42,8 @@ final class Wire implements Closeable {
             socket.setSoTimeout(SILENCE_MS);
         } catch (IOException e) {
             socket.close();
-            throw new Trouble(
-                    Trouble.Kind.UNSETTLED,
+            throw new BackupException(
+                    BackupException.Kind.UNSETTLED,
                     "no server answers at " + address + ": " + e.getMessage(),
                     "check the address, and that the server runs");
         }
@@ -110,9 +110,9 @@ final class Wire implements Closeable {
         }
     }
 
-    private Trouble lost(IOException cause) {
-        return new Trouble(
-                Trouble.Kind.LOST,
+    private BackupException lost(IOException cause) {
+        return new BackupException(
+                BackupException.Kind.LOST,
                 "the connection to " + address + " has failed: " + cause.getMessage(),
                 "see that server's log, and check that both sides agree on TLS");
     }

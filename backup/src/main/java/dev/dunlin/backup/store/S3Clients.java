@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.store;
 
-import dev.dunlin.backup.run.Trouble;
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.clusterbus.tls.TlsFiles;
 import java.io.IOException;
 import java.net.URI;
@@ -85,8 +85,8 @@ final class S3Clients {
         if (url != null) {
             if (!url.matches(
                     "https?://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:]+])(:\\d{1,5})?(/[\\w./-]*)?")) {
-                throw new Trouble(
-                        Trouble.Kind.USAGE,
+                throw new BackupException(
+                        BackupException.Kind.USAGE,
                         "the endpoint of the store is not a URL",
                         "write it like --s3-endpoint https://HOST:PORT");
             }
@@ -95,13 +95,14 @@ final class S3Clients {
         return builder.build();
     }
 
-    private static AwsCredentials credentials(Map<String, String> variables) throws Trouble {
+    private static AwsCredentials credentials(Map<String, String> variables)
+            throws BackupException {
         Optional<String> id = first(variables, "AWS_ACCESS_KEY_ID");
         Optional<String> secret = first(variables, "AWS_SECRET_ACCESS_KEY");
         Optional<String> token = first(variables, "AWS_SESSION_TOKEN");
         if (id.isEmpty() || secret.isEmpty()) {
-            throw new Trouble(
-                    Trouble.Kind.USAGE,
+            throw new BackupException(
+                    BackupException.Kind.USAGE,
                     "there are no credentials for the store",
                     "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
         }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.store;
 
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
-import dev.dunlin.backup.run.Trouble;
 import java.io.IOException;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -42,8 +42,8 @@ final class S3Download extends BlockInput {
                 return count;
             } catch (IOException | SdkException e) {
                 if (breaks == BREAKS_IN_A_ROW_MAX) {
-                    throw new Trouble(
-                            Trouble.Kind.FAILED,
+                    throw new BackupException(
+                            BackupException.Kind.FAILED,
                             "cannot read " + store.address(path) + ": " + e.getMessage(),
                             "check the store and the network");
                 }

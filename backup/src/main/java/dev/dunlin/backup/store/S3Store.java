@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.store;
 
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.ScratchFile;
-import dev.dunlin.backup.run.Trouble;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -37,8 +37,8 @@ public final class S3Store implements Store {
             throws IOException {
         Matcher parts = URL.matcher(url);
         if (!parts.matches()) {
-            throw new Trouble(
-                    Trouble.Kind.USAGE,
+            throw new BackupException(
+                    BackupException.Kind.USAGE,
                     "the place is neither a folder nor a bucket",
                     "write it like s3://BUCKET/PREFIX, and name the server with --s3-endpoint");
         }
@@ -149,24 +149,24 @@ public final class S3Store implements Store {
                                     : details.errorCode() + ": " + details.errorMessage());
             throw switch (e.statusCode()) {
                 case 401, 403 ->
-                        new Trouble(
-                                Trouble.Kind.DENIED,
+                        new BackupException(
+                                BackupException.Kind.DENIED,
                                 text,
                                 "check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and their rights");
                 case 404 ->
-                        new Trouble(
-                                Trouble.Kind.NOT_FOUND,
+                        new BackupException(
+                                BackupException.Kind.NOT_FOUND,
                                 text,
                                 "check the name; the bucket must exist");
                 default ->
-                        new Trouble(
-                                Trouble.Kind.FAILED,
+                        new BackupException(
+                                BackupException.Kind.FAILED,
                                 text,
                                 "check AWS_REGION and --s3-endpoint, and that the store is well and has room");
             };
         } catch (SdkException | UncheckedIOException e) {
-            throw new Trouble(
-                    Trouble.Kind.FAILED,
+            throw new BackupException(
+                    BackupException.Kind.FAILED,
                     what + e.getMessage(),
                     "check --s3-endpoint; for a private authority, set AWS_CA_BUNDLE");
         }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.store;
 
-import dev.dunlin.backup.run.Trouble;
+import dev.dunlin.backup.run.BackupException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,10 +37,10 @@ public interface Store extends Closeable {
     void delete(String folder, Predicate<String> names) throws IOException;
 
     /// Throws when a listing has grown beyond [#ENTRIES_MAX].
-    default void requireFew(String folder, int entries) throws Trouble {
+    default void requireFew(String folder, int entries) throws BackupException {
         if (entries > ENTRIES_MAX) {
-            throw new Trouble(
-                    Trouble.Kind.USAGE,
+            throw new BackupException(
+                    BackupException.Kind.USAGE,
                     address(folder) + " has more than " + ENTRIES_MAX + " entries",
                     "give backups a place of their own");
         }

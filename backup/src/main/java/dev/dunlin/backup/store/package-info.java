@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Where backups are kept: a folder, or a bucket of an S3-compatible store.
 ///
-/// Read first: [Store], [FolderStore], [S3Store].
+/// Read first: [Store], [DirectoryStore], [S3Store].
 @NullMarked
 package dev.dunlin.backup.store;
 

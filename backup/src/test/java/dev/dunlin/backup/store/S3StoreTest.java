@@ -4,7 +4,7 @@ package dev.dunlin.backup.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.backup.run.Trouble;
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.store.FaultyFront.Fault;
 import java.io.IOException;
 import java.io.InputStream;
@@ -132,7 +132,7 @@ class S3StoreTest {
         "gs://safe, dunlin-test, USAGE"
     })
     void givenAWrongKeyOrPlace_whenListed_thenTheKindOfTroubleSaysSo(
-            String url, String keyId, Trouble.Kind kind) {
+            String url, String keyId, BackupException.Kind kind) {
         assertThatThrownBy(
                         () -> {
                             try (var other = open(url, keyId)) {
@@ -140,7 +140,7 @@ class S3StoreTest {
                             }
                         })
                 .isInstanceOfSatisfying(
-                        Trouble.class, trouble -> assertThat(trouble.kind()).isEqualTo(kind));
+                        BackupException.class, error -> assertThat(error.kind()).isEqualTo(kind));
     }
 
     @Test

@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
 final class AddNodeCommand implements Callable<Integer> {
     private final Session session;
 
-    @Mixin MoveOptions change = new MoveOptions();
+    @Mixin MigrationOptions change = new MigrationOptions();
     @Mixin NodeOptions node = new NodeOptions();
 
     @Parameters(

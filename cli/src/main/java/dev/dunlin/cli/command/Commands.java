@@ -81,7 +81,7 @@ public final class Commands {
             return ExitCode.FAILED.status();
         });
         root.setParameterExceptionHandler((mistake, typed) -> {
-            terminal.err().println(Mistake.text(mistake, typed));
+            terminal.err().println(UsageError.text(mistake, typed));
             return ExitCode.USAGE.status();
         });
         root.setExecutionStrategy(result -> {

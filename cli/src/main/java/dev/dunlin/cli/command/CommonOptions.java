@@ -23,7 +23,7 @@ final class CommonOptions extends LocalOptions {
                             + " this node belongs to.")
     @Nullable String seed;
 
-    @Mixin PassOptions pass = new PassOptions();
+    @Mixin CredentialOptions credentials = new CredentialOptions();
     @Mixin PasswordOptions password = new PasswordOptions();
     @Mixin NodeTlsOptions nodeTls = new NodeTlsOptions();
 }

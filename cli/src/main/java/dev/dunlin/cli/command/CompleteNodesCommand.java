@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         hidden = true,
         description = "Print the names of the nodes, for completion.")
 final class CompleteNodesCommand implements Callable<Integer> {
-    private static final long PATIENCE_MS = 1_000;
+    private static final long TIMEOUT_MS = 1_000;
 
     /// Shells expand the words that they are given, so a name that looks like a command must not reach them.
     private static final Predicate<String> PLAIN =
@@ -64,15 +64,15 @@ final class CompleteNodesCommand implements Callable<Integer> {
         var where = new CommonOptions();
         where.server = value("--server");
         where.directory = path("--dir");
-        where.pass.tokenFile = path("--token-file");
-        where.pass.tls = words.contains("--tls");
-        where.pass.ca = path("--tls-ca");
-        where.pass.certificate = path("--tls-cert");
-        where.pass.key = path("--tls-key");
-        where.pass.serverName = value("--tls-server-name");
+        where.credentials.tokenFile = path("--token-file");
+        where.credentials.tls = words.contains("--tls");
+        where.credentials.ca = path("--tls-ca");
+        where.credentials.certificate = path("--tls-cert");
+        where.credentials.key = path("--tls-key");
+        where.credentials.serverName = value("--tls-server-name");
         try (Connection connection = session.connect(where)) {
             return NodeServiceGrpc.newBlockingStub(connection.channel())
-                    .withDeadlineAfter(PATIENCE_MS, TimeUnit.MILLISECONDS)
+                    .withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS)
                     .list(ListNodesRequest.getDefaultInstance())
                     .getNodesList()
                     .stream()

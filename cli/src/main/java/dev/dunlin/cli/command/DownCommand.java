@@ -85,8 +85,8 @@ final class DownCommand implements Callable<Integer> {
                             state,
                             // Nobody needs the last save of data that is to be deleted.
                             force || wipe
-                                    ? new LocalCluster.Patience.Kill()
-                                    : new LocalCluster.Patience.Wait(
+                                    ? new LocalCluster.StopMode.Kill()
+                                    : new LocalCluster.StopMode.Wait(
                                             Duration.ofSeconds(timeoutSeconds)));
             boolean all = stopped.running().isEmpty();
             if (wipe && all) {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import dev.dunlin.backup.load.Cutover;
 import dev.dunlin.backup.load.FileInput;
 import dev.dunlin.backup.load.LiveImport;
 import dev.dunlin.backup.load.Load;
-import dev.dunlin.backup.load.Switch;
-import dev.dunlin.backup.load.Tally;
+import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.Results;
@@ -87,12 +87,12 @@ final class ImportCommand implements Callable<Integer> {
                 source.address != null
                         ? List.of(source.address)
                         : files.stream().map(Path::toString).toList();
-        Tally tally =
+        LoadCounts tally =
                 source.address != null ? fromServer(sources, load, run) : fromFiles(load, run);
         return Results.loaded("Import", sources, target.dryRun, tally, run.seconds());
     }
 
-    private Tally fromFiles(Load load, DataRun run) throws IOException {
+    private LoadCounts fromFiles(Load load, DataRun run) throws IOException {
         List<FileInput> inputs = new ArrayList<>();
         for (Path file : files) {
             inputs.add(
@@ -104,7 +104,7 @@ final class ImportCommand implements Callable<Integer> {
         return load.run(inputs);
     }
 
-    private Tally fromServer(List<String> seeds, Load load, DataRun run) throws IOException {
+    private LoadCounts fromServer(List<String> seeds, Load load, DataRun run) throws IOException {
         var environment = session.environment();
         var live =
                 new LiveImport(
@@ -116,7 +116,7 @@ final class ImportCommand implements Callable<Integer> {
             return live.copy();
         }
         var end =
-                new Switch(
+                new Cutover(
                         source.quietSeconds == null
                                 ? null
                                 : Duration.ofSeconds(source.quietSeconds));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
-import dev.dunlin.backup.store.FolderStore;
+import dev.dunlin.backup.store.DirectoryStore;
 import dev.dunlin.backup.store.S3Store;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.cli.CliException;
@@ -43,6 +43,6 @@ final class PlaceOptions {
                             : "--s3-endpoint is for a bucket, and " + place + " is a folder",
                     "name a folder, or s3://BUCKET/PREFIX");
         }
-        return new FolderStore(environment.workingDirectory().resolve(place));
+        return new DirectoryStore(environment.workingDirectory().resolve(place));
     }
 }

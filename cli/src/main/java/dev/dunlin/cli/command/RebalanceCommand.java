@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 final class RebalanceCommand implements Callable<Integer> {
     private final Session session;
 
-    @Mixin MoveOptions change = new MoveOptions();
+    @Mixin MigrationOptions change = new MigrationOptions();
 
     @Option(
             names = "--weight",

@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
 final class RemoveNodeCommand implements Callable<Integer> {
     private final Session session;
 
-    @Mixin MoveOptions change = new MoveOptions();
+    @Mixin MigrationOptions change = new MigrationOptions();
 
     @Parameters(paramLabel = "NODE", description = "HOST:PORT or id.")
     String node = "";

@@ -37,7 +37,7 @@ final class ReshardCommand implements Callable<Integer> {
 
     private final Session session;
 
-    @Mixin MoveOptions change = new MoveOptions();
+    @Mixin MigrationOptions change = new MigrationOptions();
 
     @Option(
             names = "--from",

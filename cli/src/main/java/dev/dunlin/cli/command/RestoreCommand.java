@@ -4,7 +4,7 @@ package dev.dunlin.cli.command;
 import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.load.Load;
-import dev.dunlin.backup.load.Tally;
+import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.Results;
 import dev.dunlin.cli.output.Words;
@@ -51,7 +51,7 @@ final class RestoreCommand implements Callable<Integer> {
         StoredBackup backup = new Catalog(place.store(session.environment(), run)).chosen();
         run.progress()
                 .note("reading " + backup.address() + " (" + Words.bytes(backup.bytes()) + ")");
-        Tally tally = load.run(backup.inputs());
+        LoadCounts tally = load.run(backup.inputs());
         return Results.loaded(
                 "Restore", List.of(backup.address()), target.dryRun, tally, run.seconds());
     }

@@ -25,7 +25,7 @@ public record Session(Terminal terminal, Environment environment) {
     Connection connect(CommonOptions options) {
         if (options.seed != null) {
             String seed = requireAddress("--seed", options.seed);
-            if (options.pass.isGiven()) {
+            if (options.credentials.isGiven()) {
                 throw CliException.usage(
                         "--token-file and the --tls options are for a control plane, and --seed uses none",
                         "for TLS to the nodes: --node-tls-ca FILE");
@@ -51,16 +51,17 @@ public record Session(Terminal terminal, Environment environment) {
             String server =
                     options.server == null ? environment.variable("DUNLIN_SERVER") : options.server;
             return Connection.toServer(
-                    requireAddress("--server", server), options.pass.pass(environment));
+                    requireAddress("--server", server),
+                    options.credentials.credentials(environment));
         }
         var directory = new ClusterDirectory(directory(options));
         var local = directory.load();
         // The local cluster's token goes nowhere else, and the variables are for other clusters.
         return Connection.toServer(
                 local.map(state -> "127.0.0.1:" + state.controlPort()).orElse(SERVER_DEFAULT),
-                local.isPresent() && !options.pass.isGiven()
-                        ? new ClusterSecrets(directory).pass()
-                        : options.pass.pass(environment));
+                local.isPresent() && !options.credentials.isGiven()
+                        ? new ClusterSecrets(directory).credentials()
+                        : options.credentials.credentials(environment));
     }
 
     /// {@return `text` if it is written as an address}

@@ -72,13 +72,13 @@ final class TargetOptions {
     }
 
     private void approve(Terminal terminal, DataRun run, long keys) {
-        String doomed = Words.count(keys, "key") + " of the target";
+        String toDelete = Words.count(keys, "key") + " of the target";
         if (!yes
                 && !(terminal.interactive()
-                        && run.ask(() -> terminal.confirm("Delete " + doomed + "?")))) {
+                        && run.ask(() -> terminal.confirm("Delete " + toDelete + "?")))) {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
-                    "nobody has agreed to delete " + doomed,
+                    "nobody has agreed to delete " + toDelete,
                     "nothing was changed",
                     "the same with --yes");
         }

@@ -2,9 +2,9 @@
 package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ClientCredentials;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.Pass;
 import dev.dunlin.cli.local.ClusterDirectory;
 import dev.dunlin.cli.local.ClusterSecrets;
 import dev.dunlin.cli.local.ClusterState;
@@ -134,7 +134,8 @@ final class UpCommand implements Callable<Integer> {
                 state = cluster.restartControlPlane(state);
             }
             try (Connection connection =
-                    Connection.toServer("127.0.0.1:" + state.controlPort(), secrets.pass())) {
+                    Connection.toServer(
+                            "127.0.0.1:" + state.controlPort(), secrets.credentials())) {
                 if (!state.created()) {
                     create(connection, state);
                     state = cluster.created(state);
@@ -169,7 +170,7 @@ final class UpCommand implements Callable<Integer> {
     /// {@return whether nodes refuse the control plane, which was started without their password}
     private static boolean wantsPassword(ClusterState state) {
         try (Connection connection =
-                Connection.toServer("127.0.0.1:" + state.controlPort(), Pass.NONE)) {
+                Connection.toServer("127.0.0.1:" + state.controlPort(), ClientCredentials.NONE)) {
             var _ =
                     connection.call(
                             c -> c.cluster().getStatus(GetStatusRequest.getDefaultInstance()));

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
-import dev.dunlin.backup.run.Trouble;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.Terminal;
@@ -127,8 +127,8 @@ public final class DataRun {
             timer.scheduleWithFixedDelay(new HeapTrim(), 1, 1, TimeUnit.SECONDS);
             return work.run(this);
         } catch (OutOfMemoryError _) {
-            throw new Trouble(
-                    Trouble.Kind.FAILED,
+            throw new BackupException(
+                    BackupException.Kind.FAILED,
                     "an element or command is too large for the memory of clusterctl",
                     "give it more, as in DUNLIN_JAVA_OPTS=-Xmx8g");
         } finally {
@@ -152,7 +152,7 @@ public final class DataRun {
         if (interrupted) {
             return new CliException(ExitCode.INTERRUPTED, "interrupted", stateNow.get(), "");
         }
-        if (!(failure instanceof Trouble trouble)) {
+        if (!(failure instanceof BackupException known)) {
             String what =
                     switch (failure) {
                         case AccessDeniedException e -> "no permission for " + e.getFile();
@@ -168,7 +168,7 @@ public final class DataRun {
                     "check the path, its rights and its disk");
         }
         ExitCode code =
-                switch (trouble.kind()) {
+                switch (known.kind()) {
                     case FAILED, LOST -> ExitCode.FAILED;
                     case USAGE -> ExitCode.USAGE;
                     case NOT_FOUND -> ExitCode.NOT_FOUND;
@@ -177,6 +177,6 @@ public final class DataRun {
                     case DENIED -> ExitCode.DENIED;
                 };
         return new CliException(
-                code, String.valueOf(trouble.getMessage()), stateNow.get(), trouble.next());
+                code, String.valueOf(known.getMessage()), stateNow.get(), known.next());
     }
 }

@@ -4,7 +4,7 @@ package dev.dunlin.cli.data;
 import dev.dunlin.backup.Backup;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.load.Load;
-import dev.dunlin.backup.load.Tally;
+import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
@@ -79,7 +79,7 @@ public final class Results {
 
     /// @param kind `Restore` or `Import`
     public static Result loaded(
-            String kind, List<String> sources, boolean dryRun, Tally tally, double seconds) {
+            String kind, List<String> sources, boolean dryRun, LoadCounts tally, double seconds) {
         long commands = tally.commands().sum();
         long expired = tally.expired().sum();
         long skipped = tally.skipped().sum();

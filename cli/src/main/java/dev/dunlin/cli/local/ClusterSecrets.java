@@ -2,8 +2,8 @@
 package dev.dunlin.cli.local;
 
 import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ClientCredentials;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.Pass;
 import dev.dunlin.clusterbus.tls.SmallFile;
 import dev.dunlin.controlplane.access.Tokens;
 import dev.dunlin.controlplane.secrets.Passwords;
@@ -66,9 +66,11 @@ public final class ClusterSecrets {
     }
 
     /// {@return what the cluster's control plane wants to see}
-    public Pass pass() {
+    public ClientCredentials credentials() {
         try {
-            return exist() ? new Pass(Tokens.toSend(SmallFile.lines(tokens)), null, "") : Pass.NONE;
+            return exist()
+                    ? new ClientCredentials(Tokens.toSend(SmallFile.lines(tokens)), null, "")
+                    : ClientCredentials.NONE;
         } catch (IOException | IllegalArgumentException e) {
             throw unusable(tokens, e);
         }

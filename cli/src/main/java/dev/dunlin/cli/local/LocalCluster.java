@@ -25,12 +25,12 @@ public final class LocalCluster {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
     /// How long a process may take to stop when its data is not needed, or when somebody said that it may be killed.
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     /// How long a node may load its data. Stopping it earlier would only make the next start as long.
     private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(30);
 
-    private static final Duration KILL_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration STOP_POLL = Duration.ofMillis(500);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final String CONTROL_PLANE = "controlplane";
@@ -170,14 +170,14 @@ public final class LocalCluster {
             // Never killed: they may hold data of an earlier run. What still runs is recorded, so
             // `down` finds it.
             processes.terminate(started);
-            List<ManagedProcess> _ = processes.await(started, STOP_PATIENCE);
+            List<ManagedProcess> _ = processes.await(started, STOP_TIMEOUT);
             throw e;
         }
     }
 
     /// A node that was just killed takes a moment to end, and the kernel closes its ports later still.
     private void awaitKilledNodes(ClusterState state) {
-        long deadlineNs = System.nanoTime() + KILL_PATIENCE.toNanos();
+        long deadlineNs = System.nanoTime() + KILL_TIMEOUT.toNanos();
         for (ManagedProcess process : state.nodeProcesses()) {
             while (process.pid() != 0 && isEnding(process) && System.nanoTime() < deadlineNs) {
                 LockSupport.parkNanos(POLL_NS);
@@ -320,7 +320,7 @@ public final class LocalCluster {
                         .filter(p -> p.kind() == ManagedProcess.Kind.CONTROL_PLANE)
                         .toList();
         // Its journal survives even that.
-        List<String> _ = processes.stop(control, STOP_PATIENCE);
+        List<String> _ = processes.stop(control, STOP_TIMEOUT);
         return start(state);
     }
 
@@ -346,16 +346,16 @@ public final class LocalCluster {
     }
 
     /// How [#stop] treats processes that do not stop soon. A node saves its data first, which may take minutes.
-    public sealed interface Patience {
+    public sealed interface StopMode {
         /// Waits for them at most this long, and leaves alone what still runs then.
-        record Wait(Duration most) implements Patience {}
+        record Wait(Duration most) implements StopMode {}
 
         /// Kills them after a few seconds; what they have not saved is lost.
-        record Kill() implements Patience {}
+        record Kill() implements StopMode {}
     }
 
     /// Stops every process that was started for this cluster.
-    public Stopped stop(ClusterState state, Patience patience) {
+    public Stopped stop(ClusterState state, StopMode mode) {
         var running = state.processes().stream().filter(processes::isRunning).toList();
         // The control plane first, so that it does not see its nodes die one by one.
         var control =
@@ -363,18 +363,18 @@ public final class LocalCluster {
                         .filter(p -> p.kind() == ManagedProcess.Kind.CONTROL_PLANE)
                         .toList();
         processes.terminate(control);
-        List<ManagedProcess> _ = processes.await(control, STOP_PATIENCE);
+        List<ManagedProcess> _ = processes.await(control, STOP_TIMEOUT);
         processes.terminate(
                 running.stream().filter(p -> p.kind() == ManagedProcess.Kind.NODE).toList());
         var left =
                 awaitEnd(
                         running,
-                        switch (patience) {
-                            case Patience.Wait(Duration most) -> most;
-                            case Patience.Kill() -> STOP_PATIENCE;
+                        switch (mode) {
+                            case StopMode.Wait(Duration most) -> most;
+                            case StopMode.Kill() -> STOP_TIMEOUT;
                         });
         List<ManagedProcess> killed = List.of();
-        if (patience instanceof Patience.Kill) {
+        if (mode instanceof StopMode.Kill) {
             killed = left;
             processes.kill(killed);
             left = left.stream().filter(processes::isRunning).toList();
@@ -454,7 +454,7 @@ public final class LocalCluster {
         if (host.isEmpty() || host.get().ports() > 1) {
             return false;
         }
-        List<String> _ = processes.stop(List.of(host.get()), STOP_PATIENCE);
+        List<String> _ = processes.stop(List.of(host.get()), STOP_TIMEOUT);
         directory.save(state.get().without(host.get().name()));
         directory.deleteProcessDirectory(host.get().name());
         return true;

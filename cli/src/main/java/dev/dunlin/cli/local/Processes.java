@@ -93,9 +93,9 @@ final class Processes {
         processes.forEach(process -> find(process).ifPresent(ProcessHandle::destroy));
     }
 
-    /// Waits until these processes have ended, at most `patience`. {@return those that still run}
-    List<ManagedProcess> await(List<ManagedProcess> processes, Duration patience) {
-        long deadlineNs = System.nanoTime() + patience.toNanos();
+    /// Waits until these processes have ended, at most `timeout`. {@return those that still run}
+    List<ManagedProcess> await(List<ManagedProcess> processes, Duration timeout) {
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
         var left = new ArrayList<ManagedProcess>();
         for (ManagedProcess process : processes) {
             var handle = find(process);
@@ -112,12 +112,12 @@ final class Processes {
         var _ = await(processes, KILL_TIMEOUT);
     }
 
-    /// Stops processes whose data is not needed: asks first, and kills those that still run after `patience`.
+    /// Stops processes whose data is not needed: asks first, and kills those that still run after `timeout`.
     ///
     /// {@return the names of those that had to be killed}
-    List<String> stop(List<ManagedProcess> processes, Duration patience) {
+    List<String> stop(List<ManagedProcess> processes, Duration timeout) {
         terminate(processes);
-        var left = await(processes, patience);
+        var left = await(processes, timeout);
         kill(left);
         return left.stream().map(ManagedProcess::name).toList();
     }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import dev.dunlin.cli.ClientCredentials;
 import dev.dunlin.cli.Connection;
-import dev.dunlin.cli.Pass;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -28,7 +28,7 @@ final class OneService implements AutoCloseable {
     }
 
     Connection connect() {
-        return Connection.toServer(address(), Pass.NONE);
+        return Connection.toServer(address(), ClientCredentials.NONE);
     }
 
     @Override

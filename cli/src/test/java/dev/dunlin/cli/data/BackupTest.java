@@ -24,14 +24,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SuppressWarnings("NullAway.Init")
 class BackupTest {
     @TempDir static Path shared;
-    @AutoClose static Flock three;
-    @AutoClose static Flock five;
+    @AutoClose static TestServers three;
+    @AutoClose static TestServers five;
     @TempDir Path place;
 
     @BeforeAll
     static void start() throws Exception {
-        three = Flock.ofDunlins(shared, 3);
-        five = Flock.ofDunlins(shared, 5);
+        three = TestServers.ofDunlins(shared, 3);
+        five = TestServers.ofDunlins(shared, 5);
     }
 
     @BeforeEach
@@ -40,7 +40,7 @@ class BackupTest {
         five.empty();
     }
 
-    private Path backUp(Flock flock) throws IOException {
+    private Path backUp(TestServers flock) throws IOException {
         return Path.of(
                 new ObjectMapper()
                         .readTree(flock.clusterctl(0, "backup", place, "-o", "json"))
@@ -79,7 +79,7 @@ class BackupTest {
         }
         three.empty();
 
-        for (Flock target : List.of(three, five)) {
+        for (TestServers target : List.of(three, five)) {
             assertThat(target.clusterctl(0, "restore", place))
                     .contains("lose pending entries whose messages were deleted or trimmed");
 
@@ -214,7 +214,7 @@ class BackupTest {
                 five.at(1, "CLUSTER", "MYID"));
         Await.until(
                 "the slots have moved",
-                Flock.DEADLINE_MS,
+                TestServers.DEADLINE_MS,
                 () ->
                         five.each("CLUSTER", "NODES").stream()
                                 .allMatch(nodes -> nodes.contains("1000-3000")));
@@ -223,7 +223,7 @@ class BackupTest {
         // Until then the old owner has copies, which the next test would count.
         Await.until(
                 "the move is over",
-                Flock.DEADLINE_MS,
+                TestServers.DEADLINE_MS,
                 () ->
                         five.each("DBSIZE").stream().mapToInt(Integer::parseInt).sum()
                                 == before.size());
@@ -252,7 +252,7 @@ class BackupTest {
                         () -> five.clusterctl(0, "backup", place, "--wait", 120));
         Await.until(
                 "the snapshot is asked for",
-                Flock.DEADLINE_MS,
+                TestServers.DEADLINE_MS,
                 () -> five.at(0, "INFO").contains("wait_bgsave"));
         return backup;
     }

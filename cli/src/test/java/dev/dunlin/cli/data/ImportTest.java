@@ -28,15 +28,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SuppressWarnings("NullAway.Init")
 class ImportTest {
     @TempDir static Path shared;
-    @AutoClose static Flock target;
-    @AutoClose static Flock cluster;
+    @AutoClose static TestServers target;
+    @AutoClose static TestServers cluster;
     @AutoClose final Resources open = new Resources();
     @TempDir Path temp;
 
     @BeforeAll
     static void start() throws Exception {
-        target = Flock.ofDunlins(shared, 3);
-        cluster = Flock.ofRedis(shared, 2);
+        target = TestServers.ofDunlins(shared, 3);
+        cluster = TestServers.ofRedis(shared, 2);
     }
 
     @BeforeEach
@@ -45,8 +45,8 @@ class ImportTest {
         cluster.empty();
     }
 
-    private Flock redis(String... options) throws Exception {
-        return open.add(Flock.ofRedis(temp, 1, options));
+    private TestServers redis(String... options) throws Exception {
+        return open.add(TestServers.ofRedis(temp, 1, options));
     }
 
     private Path log(String... commands) throws IOException {
@@ -82,7 +82,7 @@ class ImportTest {
     @Test
     void givenAnAppendOnlyFolder_whenImported_thenItsCommandsAreSpreadOverTheShards()
             throws Exception {
-        Flock source = redis("--appendonly", "yes", "--appendfsync", "no");
+        TestServers source = redis("--appendonly", "yes", "--appendfsync", "no");
         source.fill();
         source.run(
                 "MSET a 1 b 2 c 3",
@@ -149,7 +149,7 @@ class ImportTest {
     void givenASourceWithTlsAndAUser_whenImported_thenItsOwnOptionsOpenIt() throws Exception {
         var tls = new Authority(temp.resolve("ca")).issue("redis");
         int port = Ports.free();
-        Flock source =
+        TestServers source =
                 redis(
                         Stream.concat(
                                         Stream.of(
@@ -198,7 +198,7 @@ class ImportTest {
     @ValueSource(strings = {"noeviction", "allkeys-lru"})
     void givenATargetThatIsTooSmall_whenImported_thenThatIsAFailure(String policy)
             throws Exception {
-        Flock small = redis("--maxmemory", "3mb", "--maxmemory-policy", policy);
+        TestServers small = redis("--maxmemory", "3mb", "--maxmemory-policy", policy);
 
         assertThat(small.clusterctl(1, "import", log("SETRANGE a 4000000 x", "SET b 1")))
                 .contains("a part of the data", "raise maxmemory");
@@ -207,10 +207,10 @@ class ImportTest {
     @Test
     void givenASnapshotThatDoesNotFit_whenImportedWithFlush_thenTheTargetIsNotTouched()
             throws Exception {
-        Flock large = redis();
+        TestServers large = redis();
         large.run("DEBUG POPULATE 1000 key 8000", "SAVE");
         Path dump = large.directory(0).resolve("dump.rdb");
-        Flock small = redis("--maxmemory", "4mb", "--maxmemory-policy", "allkeys-lru");
+        TestServers small = redis("--maxmemory", "4mb", "--maxmemory-policy", "allkeys-lru");
         small.run("SET precious 1");
 
         assertThat(small.clusterctl(4, "import", dump, "--flush", "--dry-run"))
@@ -248,7 +248,7 @@ class ImportTest {
 
     @Test
     void givenASourceThatDies_whenFollowed_thenItFailsAndWhatArrivedCanBeUsed() throws Exception {
-        Flock source = redis();
+        TestServers source = redis();
         source.fill();
         Map<String, String> before = source.contents();
         Process process = follow(source);
@@ -259,7 +259,7 @@ class ImportTest {
         assertThat(target.contents()).isEqualTo(before);
     }
 
-    private Process follow(Flock source) throws Exception {
+    private Process follow(TestServers source) throws Exception {
         Process process =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -279,7 +279,7 @@ class ImportTest {
         open.add(process::destroyForcibly);
         Await.until(
                 "it is in sync",
-                Flock.DEADLINE_MS,
+                TestServers.DEADLINE_MS,
                 () ->
                         !process.isAlive()
                                 || Files.readString(temp.resolve("output")).contains("in sync"));
@@ -287,7 +287,7 @@ class ImportTest {
     }
 
     private String ending(Process process, Integer... statuses) throws Exception {
-        assertThat(process.waitFor(Flock.DEADLINE_MS, TimeUnit.MILLISECONDS)).isTrue();
+        assertThat(process.waitFor(TestServers.DEADLINE_MS, TimeUnit.MILLISECONDS)).isTrue();
         String output = Files.readString(temp.resolve("output"));
         assertThat(process.exitValue()).as(output).isIn(List.of(statuses));
         return output;

@@ -37,7 +37,8 @@ final class Writer implements Closeable {
 
     void awaitMore() throws Exception {
         int goal = rounds() + 100;
-        Await.until("more writes", Flock.DEADLINE_MS, () -> rounds() >= goal || running.isDone());
+        Await.until(
+                "more writes", TestServers.DEADLINE_MS, () -> rounds() >= goal || running.isDone());
     }
 
     @Override

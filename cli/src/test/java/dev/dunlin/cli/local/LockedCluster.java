@@ -25,7 +25,7 @@ import java.util.concurrent.locks.LockSupport;
 final class LockedCluster implements AutoCloseable {
     static final String PLANTED = "planted-secret-";
     static final Path MANUAL = Path.of("../docs/control-plane.md");
-    static final long PATIENCE_MS = 120_000;
+    static final long TIMEOUT_MS = 120_000;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /// @param plainPort 0 if it has none
@@ -194,7 +194,7 @@ final class LockedCluster implements AutoCloseable {
     static void await(String what, Await.Condition condition) throws Exception {
         Await.until(
                 what,
-                PATIENCE_MS,
+                TIMEOUT_MS,
                 () -> {
                     boolean holds = condition.holds();
                     if (!holds) {

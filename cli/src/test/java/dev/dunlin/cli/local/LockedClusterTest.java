@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
-import static dev.dunlin.cli.local.LockedCluster.PATIENCE_MS;
 import static dev.dunlin.cli.local.LockedCluster.PLANTED;
+import static dev.dunlin.cli.local.LockedCluster.TIMEOUT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.cli.Cli;
+import dev.dunlin.cli.ClientCredentials;
 import dev.dunlin.cli.Connection;
-import dev.dunlin.cli.Pass;
 import dev.dunlin.cli.local.LockedCluster.Node;
 import dev.dunlin.clusterbus.testkit.Authority;
 import dev.dunlin.controlplane.v1.AddNodeRequest;
@@ -215,7 +215,7 @@ class LockedClusterTest {
             var watch =
                     connection
                             .cluster()
-                            .withDeadlineAfter(PATIENCE_MS, TimeUnit.MILLISECONDS)
+                            .withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS)
                             .watchStatus(WatchStatusRequest.getDefaultInstance());
             assertThat(watch.next().getNodesCount()).isEqualTo(3);
             cluster.write("tokens", TOKENS.replace(PLANTED + "viewer", PLANTED + "renewed"));
@@ -325,7 +325,7 @@ class LockedClusterTest {
 
     private Connection connect(String token) throws IOException {
         return Connection.toServer(
-                cluster.server, new Pass(PLANTED + token, caller.files().load(), ""));
+                cluster.server, new ClientCredentials(PLANTED + token, caller.files().load(), ""));
     }
 
     private Cli as(String token) {

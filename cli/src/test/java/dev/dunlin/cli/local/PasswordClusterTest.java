@@ -33,7 +33,7 @@ class PasswordClusterTest {
         var directory = new ClusterDirectory(temp.resolve("cluster"));
         try {
             cluster.up();
-            String token = new ClusterSecrets(directory).pass().token();
+            String token = new ClusterSecrets(directory).credentials().token();
             cluster.ok("add-node", "--replica", "--node-binary", "/usr/bin/redis-server");
 
             assertThat(cluster.ok("up").out())

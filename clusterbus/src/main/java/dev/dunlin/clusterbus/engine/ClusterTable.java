@@ -299,7 +299,7 @@ final class ClusterTable {
     }
 
     /// {@return the primary that has replaced `primary` in its shard, or null}
-    @Nullable Node successorOf(Node primary) {
+    @Nullable Node newPrimaryOf(Node primary) {
         for (Node node : nodes()) {
             if (node.isVoter()
                     && node.configEpoch > primary.configEpoch
@@ -312,7 +312,7 @@ final class ClusterTable {
 
     /// {@return whether all slots that we knew `primary` to have went to a successor}
     boolean isReplaced(Node primary) {
-        return primary.slotCount() == 0 && successorOf(primary) != null;
+        return primary.slotCount() == 0 && newPrimaryOf(primary) != null;
     }
 
     /// {@return whether `claimant`, which has been replaced or has restarted, is too late to take `slot` from its owner}

@@ -83,8 +83,8 @@ final class Core {
         if (primary.votedFor == null || nowMs >= primary.voteMayWinUntilMs) {
             return false;
         }
-        Node heir = table.find(primary.votedFor);
-        return heir != null && heir.isReplica();
+        Node candidate = table.find(primary.votedFor);
+        return candidate != null && candidate.isReplica();
     }
 
     /// {@return the epoch above which `claimant` wins slots of `owner`} Another shard must beat an undecided election too, or it would serve them

@@ -77,7 +77,7 @@ final class FailoverElection {
     private long requestedMs;
 
     /// How long this attempt waits for votes.
-    private long patienceMs;
+    private long voteTimeoutMs;
 
     private long retryMs;
 
@@ -296,7 +296,7 @@ final class FailoverElection {
         if (!manual) {
             Standing standing = standing(primary);
             rank = standing.rank();
-            tellSiblingsAhead(primary);
+            notifySiblingsAhead(primary);
             startMs +=
                     standing.proven()
                             ? turn(primary) * turnMs()
@@ -321,7 +321,7 @@ final class FailoverElection {
     }
 
     /// A sibling that has restarted may not know yet that the primary has failed, and would lose its head start.
-    private void tellSiblingsAhead(Node primary) {
+    private void notifySiblingsAhead(Node primary) {
         for (Node sibling : primary.replicas) {
             if (!sibling.isMyself() && sibling.position().isAheadOf(core.position())) {
                 core.outbox.send(sibling.outbound, new Fail(headers.header(), primary.id()));
@@ -337,7 +337,7 @@ final class FailoverElection {
         if (standing.proven()) {
             startMs = Math.min(startMs, core.nowMs + turn(primary) * turnMs());
         } else if (standing.rank() != rank) {
-            tellSiblingsAhead(primary);
+            notifySiblingsAhead(primary);
             long movedMs = startMs + (standing.rank() - rank) * RANK_DELAY_MS;
             // When a sibling drops out, those that are still ahead keep their head start.
             startMs =
@@ -360,7 +360,7 @@ final class FailoverElection {
         decidedMs = core.nowMs;
         requestedMs = NOT_YET;
         phase = Phase.REQUESTED;
-        patienceMs =
+        voteTimeoutMs =
                 manual ? MANUAL_RETRY_MS + core.random.nextInt((int) MANUAL_RETRY_MS) : retryMs();
         core.outbox.saveAndSync();
         var header = headers.header();
@@ -397,7 +397,7 @@ final class FailoverElection {
             core.info("failover won epoch=" + won + " votes=" + votes.size());
             reset();
             roles.promote(won);
-        } else if (core.nowMs - requestedMs > patienceMs) {
+        } else if (core.nowMs - requestedMs > voteTimeoutMs) {
             expire(requestedMs);
         }
     }

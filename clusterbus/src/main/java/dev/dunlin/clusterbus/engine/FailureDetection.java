@@ -34,7 +34,7 @@ final class FailureDetection {
     private long lastRandomPingMs;
 
     /// Whether there is a new suspicion that other nodes must be told.
-    private boolean suspicionToTell;
+    private boolean suspicionToSend;
 
     FailureDetection(
             Core core,
@@ -65,7 +65,7 @@ final class FailureDetection {
             }
             suspectIfDue(node);
         }
-        tellSuspicions();
+        sendSuspicions();
     }
 
     /// We were frozen for `gapMs`, so the silence of that time does not count against other nodes.
@@ -179,7 +179,7 @@ final class FailureDetection {
                             + " silentMs="
                             + (core.nowMs - node.dataReceivedMs));
             core.topologyChanged();
-            suspicionToTell = true;
+            suspicionToSend = true;
             decideFailure(node);
         }
     }
@@ -203,11 +203,11 @@ final class FailureDetection {
                 && core.nowMs - node.dataReceivedMs >= leaseMs
                 && core.nowMs - node.lastConfirmedMs >= leaseMs
                 && core.config.fastFailover()
-                && hasSuccessor(node);
+                && hasCandidate(node);
     }
 
     /// {@return whether a replica has told us, since `primary` fell silent, that it has all but the last moments of its data}
-    private boolean hasSuccessor(Node primary) {
+    private boolean hasCandidate(Node primary) {
         if (!primary.isVoter()) {
             return false;
         }
@@ -226,11 +226,11 @@ final class FailureDetection {
     }
 
     /// Tells the nodes that count opinions: the voters, and the replicas of suspected primaries, which are waiting for the verdict.
-    private void tellSuspicions() {
-        if (!suspicionToTell) {
+    private void sendSuspicions() {
+        if (!suspicionToSend) {
             return;
         }
-        suspicionToTell = false;
+        suspicionToSend = false;
         for (Node node : core.table.nodes()) {
             if (node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE)) {
                 continue;

@@ -26,7 +26,7 @@ final class Lookups {
     private static final long INTERVAL_MS_MIN = 250;
 
     /// When a connect has no result after this time, the name is looked up, however long the node timeout is.
-    private static final long PATIENCE_MS_MAX = 500;
+    private static final long UNANSWERED_MS_MAX = 500;
 
     private final Core core;
     private final Links links;
@@ -75,7 +75,7 @@ final class Lookups {
         long unansweredMs = node.pingSentMs == 0 ? 0 : core.nowMs - node.pingSentMs;
         return node.linked()
                 ? unansweredMs >= intervalMs() && core.nowMs - node.dataReceivedMs >= intervalMs()
-                : unansweredMs >= Math.min(PATIENCE_MS_MAX, intervalMs());
+                : unansweredMs >= Math.min(UNANSWERED_MS_MAX, intervalMs());
     }
 
     /// The answer to [Effect.LookUp].

@@ -186,19 +186,19 @@ final class SlotOwnership {
                         && head.configEpoch < epoch;
         // One that was away may hear of its successor first, and only then that its other slots
         // had moved to another shard.
-        Node successor =
+        Node newPrimary =
                 !lost.isEmpty() && head.slotCount() == 0 && !sameShard
-                        ? core.table.successorOf(head)
+                        ? core.table.newPrimaryOf(head)
                         : null;
-        if (successor != null) {
-            roles.replicate(successor, myself.isPrimary() && !strayKeys.keepsKeysOfSuccessor());
+        if (newPrimary != null) {
+            roles.replicate(newPrimary, myself.isPrimary() && !strayKeys.keepsKeysOfNewPrimary());
         } else if (followWinner || followNewer) {
             if (myself.primary != claimant) {
                 roles.replicate(claimant);
             }
         } else if (!lost.isEmpty() && head == myself && myself.isPrimary()) {
             if (sameShard && wasReplica) {
-                strayKeys.lostToSuccessor(lost);
+                strayKeys.lostToNewPrimary(lost);
             } else {
                 core.outbox.host(new Effect.DropSlotKeys(lost));
             }

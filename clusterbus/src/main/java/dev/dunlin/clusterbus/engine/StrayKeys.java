@@ -23,7 +23,7 @@ final class StrayKeys {
     private long lostAtMs;
 
     /// Slots that our former replica has taken while we still have others.
-    private SlotSet withSuccessor = SlotSet.EMPTY;
+    private SlotSet withNewPrimary = SlotSet.EMPTY;
 
     StrayKeys(Core core) {
         this.core = core;
@@ -38,22 +38,22 @@ final class StrayKeys {
 
     /// Our other slots have probably been migrated since, and we will follow the successor when we hear of that. It may then need
     /// our data, so we keep it unless a majority lets us go on as a primary.
-    void lostToSuccessor(SlotSet slots) {
-        withSuccessor = withSuccessor.union(slots);
+    void lostToNewPrimary(SlotSet slots) {
+        withNewPrimary = withNewPrimary.union(slots);
         lostAtMs = core.nowMs;
     }
 
-    boolean keepsKeysOfSuccessor() {
-        return !withSuccessor.isEmpty();
+    boolean keepsKeysOfNewPrimary() {
+        return !withNewPrimary.isEmpty();
     }
 
     /// @param leaseSinceMs when the majority confirmed our lease
     void tick(long leaseSinceMs) {
         if (core.myself().isReplica()) {
-            withSuccessor = SlotSet.EMPTY;
-        } else if (keepsKeysOfSuccessor() && leaseSinceMs > lostAtMs) {
-            core.outbox.host(new Effect.DropSlotKeys(withSuccessor));
-            withSuccessor = SlotSet.EMPTY;
+            withNewPrimary = SlotSet.EMPTY;
+        } else if (keepsKeysOfNewPrimary() && leaseSinceMs > lostAtMs) {
+            core.outbox.host(new Effect.DropSlotKeys(withNewPrimary));
+            withNewPrimary = SlotSet.EMPTY;
         }
     }
 

@@ -78,10 +78,10 @@ final class Voting {
     /// another election. So we no longer withhold its lease or make its other replicas wait. Without this, a shard that is handed
     /// back at once would stand still.
     void settle(Node sender, BusHeader header) {
-        NodeId successor = sender.votedFor;
-        if (successor != null
+        NodeId votedFor = sender.votedFor;
+        if (votedFor != null
                 && !header.isPrimary()
-                && successor.equals(header.primary())
+                && votedFor.equals(header.primary())
                 && header.configEpoch() >= sender.votedEpoch) {
             sender.settleVote();
         }
@@ -91,7 +91,7 @@ final class Voting {
     /// If it won, it would leave its shard with stale keys and no slots.
     private @Nullable Node ownerInShardOf(Node primary) {
         Node head = primary.head();
-        return core.table.claimedSlots(head).isEmpty() ? core.table.successorOf(head) : head;
+        return core.table.claimedSlots(head).isEmpty() ? core.table.newPrimaryOf(head) : head;
     }
 
     private Incumbent incumbent(Node primary) {

@@ -87,7 +87,7 @@ public final class NameLookups implements AutoCloseable {
         try {
             threads.execute(() -> {
                 List<String> ips = answered.get() ? List.of() : resolve(name);
-                tell(() -> {
+                runOnLoop(() -> {
                     timeout.cancel(false);
                     once.accept(ips);
                 });
@@ -96,7 +96,7 @@ public final class NameLookups implements AutoCloseable {
             LOG.debug("too many names are looked up name={}", name, full);
             timeout.cancel(false);
             // Answer later: the caller does not expect it before this method returns.
-            tell(() -> once.accept(List.of()));
+            runOnLoop(() -> once.accept(List.of()));
         }
     }
 
@@ -112,7 +112,7 @@ public final class NameLookups implements AutoCloseable {
         }
     }
 
-    private void tell(Runnable task) {
+    private void runOnLoop(Runnable task) {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException ended) {

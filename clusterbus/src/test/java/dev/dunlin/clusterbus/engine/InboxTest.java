@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class InboxTest {
     private final EngineHarness harness = EngineHarness.primary();
 
-    private static Peer stranger(int number) {
+    private static Peer unknownNode(int number) {
         var peer = new Peer(number, SlotSet.EMPTY, null, 0);
         peer.gossip = List.of();
         return peer;
@@ -72,12 +72,13 @@ class InboxTest {
 
     @Test
     void givenUnknownSender_whenItPings_thenItIsAnsweredOnItsLinkAndStaysUnknown() {
-        Peer stranger = stranger(9);
-        accept(stranger);
-        stranger.currentEpoch = 99;
+        Peer unknownNode = unknownNode(9);
+        accept(unknownNode);
+        unknownNode.currentEpoch = 99;
 
         List<Effect> effects =
-                harness.step(new Event.Received(stranger.inbound, stranger.ping(), harness.nowMs));
+                harness.step(
+                        new Event.Received(unknownNode.inbound, unknownNode.ping(), harness.nowMs));
 
         assertThat(effects)
                 .anySatisfy(effect ->
@@ -85,7 +86,7 @@ class InboxTest {
                                 .isInstanceOfSatisfying(
                                         Effect.Send.class,
                                         send -> {
-                                            assertThat(send.link()).isEqualTo(stranger.inbound);
+                                            assertThat(send.link()).isEqualTo(unknownNode.inbound);
                                             assertThat(send.message()).isInstanceOf(Pong.class);
                                         }));
         assertThat(harness.engine.view().nodes()).hasSize(6);
@@ -94,19 +95,20 @@ class InboxTest {
 
     @Test
     void givenUnknownSender_whenItAsksForAVoteOrPublishes_thenNothingHappens() {
-        Peer stranger = stranger(9);
-        accept(stranger);
+        Peer unknownNode = unknownNode(9);
+        accept(unknownNode);
 
         harness.step(
                 new Event.Received(
-                        stranger.inbound,
-                        new FailoverAuthRequest(stranger.header()),
+                        unknownNode.inbound,
+                        new FailoverAuthRequest(unknownNode.header()),
                         harness.nowMs));
         harness.step(
                 new Event.Received(
-                        stranger.inbound,
+                        unknownNode.inbound,
                         new Publish(
-                                stranger.header(), new PublishBody(Bytes.of("c"), Bytes.of("m"))),
+                                unknownNode.header(),
+                                new PublishBody(Bytes.of("c"), Bytes.of("m"))),
                         harness.nowMs));
 
         assertThat(harness.all(Effect.Send.class)).isEmpty();
@@ -115,31 +117,31 @@ class InboxTest {
 
     @Test
     void givenMeet_whenABusySenderAnswersAfterSeconds_thenItIsAMemberAllTheSame() {
-        Peer stranger = stranger(9);
-        accept(stranger);
+        Peer unknownNode = unknownNode(9);
+        accept(unknownNode);
         harness.step(
                 new Event.Received(
-                        stranger.inbound,
-                        new Meet(stranger.header(), Gossip.EMPTY),
+                        unknownNode.inbound,
+                        new Meet(unknownNode.header(), Gossip.EMPTY),
                         harness.nowMs));
         Effect.Connect connect = harness.all(Effect.Connect.class).getFirst();
 
         harness.runFor(8000);
         harness.step(new Event.Connected(connect.link(), harness.nowMs));
-        harness.step(new Event.Received(connect.link(), stranger.pong(), harness.nowMs));
+        harness.step(new Event.Received(connect.link(), unknownNode.pong(), harness.nowMs));
 
         assertThat(harness.node(9).flags().isHandshake()).isFalse();
     }
 
     @Test
     void givenMeet_whenTheSenderAnswersOurPing_thenItIsAMemberUnderItsOwnName() {
-        Peer stranger = stranger(9);
-        accept(stranger);
+        Peer unknownNode = unknownNode(9);
+        accept(unknownNode);
 
         harness.step(
                 new Event.Received(
-                        stranger.inbound,
-                        new Meet(stranger.header(), Gossip.EMPTY),
+                        unknownNode.inbound,
+                        new Meet(unknownNode.header(), Gossip.EMPTY),
                         harness.nowMs));
         NodeView handshake =
                 harness.engine.view().nodes().values().stream()
@@ -149,7 +151,7 @@ class InboxTest {
         assertThat(handshake.address().ip()).isEqualTo("10.0.0.9");
         Effect.Connect connect = harness.all(Effect.Connect.class).getFirst();
         harness.step(new Event.Connected(connect.link(), harness.nowMs));
-        harness.step(new Event.Received(connect.link(), stranger.pong(), harness.nowMs));
+        harness.step(new Event.Received(connect.link(), unknownNode.pong(), harness.nowMs));
 
         assertThat(harness.node(9).flags().isHandshake()).isFalse();
         assertThat(harness.engine.view().nodes()).hasSize(7);
@@ -170,7 +172,7 @@ class InboxTest {
         LinkId link = Objects.requireNonNull(harness.peer(3).outbound);
         harness.peer(3).silent = true;
 
-        harness.step(new Event.Received(link, stranger(9).pong(), harness.nowMs));
+        harness.step(new Event.Received(link, unknownNode(9).pong(), harness.nowMs));
 
         assertThat(harness.node(3).flags().hasNoAddress()).isTrue();
         assertThat(harness.node(3).address().toString()).isEqualTo(":0@0");
@@ -180,13 +182,13 @@ class InboxTest {
 
     @Test
     void givenLightMessage_whenItsLinkIsNotBound_thenTheLinkIsClosed() {
-        Peer stranger = stranger(9);
-        accept(stranger);
+        Peer unknownNode = unknownNode(9);
+        accept(unknownNode);
         var light = new LightPublish(false, new PublishBody(Bytes.of("c"), Bytes.of("m")));
 
-        harness.step(new Event.Received(stranger.inbound, light, harness.nowMs));
+        harness.step(new Event.Received(unknownNode.inbound, light, harness.nowMs));
         assertThat(harness.all(Effect.Disconnect.class))
-                .containsExactly(new Effect.Disconnect(stranger.inbound));
+                .containsExactly(new Effect.Disconnect(unknownNode.inbound));
 
         harness.pings(2);
         harness.says(2, light);

@@ -102,7 +102,7 @@ class LookupsTest {
     }
 
     @Test
-    void givenNewAddress_whenAStrangerAnswersThere_thenNothingIsTakenFromIt() {
+    void givenNewAddress_whenAnUnknownNodeAnswersThere_thenNothingIsTakenFromIt() {
         loseThree();
         harness.runFor(500);
         answer(3, NAME, NEW_IP);
@@ -110,9 +110,9 @@ class LookupsTest {
         harness.step(new Event.Connected(trial, harness.nowMs));
         harness.clear();
 
-        var stranger = new Peer(99, SlotSet.ALL, null, 1000);
-        stranger.currentEpoch = 1000;
-        harness.step(new Event.Received(trial, stranger.pong(), harness.nowMs));
+        var unknownNode = new Peer(99, SlotSet.ALL, null, 1000);
+        unknownNode.currentEpoch = 1000;
+        harness.step(new Event.Received(trial, unknownNode.pong(), harness.nowMs));
 
         assertThat(harness.all(Effect.Disconnect.class))
                 .containsExactly(new Effect.Disconnect(trial));

@@ -46,11 +46,11 @@ class ManualFailoverTest {
         var harness = EngineHarness.primary();
         harness.says(4, new MfStart(harness.peer(4).header()));
         harness.step(new Event.WritesPaused(777, harness.nowMs));
-        var successor = harness.peer(4);
-        successor.primary = null;
-        successor.slots = EngineHarness.slots(0, 5000);
-        successor.configEpoch = 9;
-        successor.currentEpoch = 9;
+        var newPrimary = harness.peer(4);
+        newPrimary.primary = null;
+        newPrimary.slots = EngineHarness.slots(0, 5000);
+        newPrimary.configEpoch = 9;
+        newPrimary.currentEpoch = 9;
 
         // Held writes run as soon as they may, and not on the bus's thread, so the order matters.
         List<Class<?>> order = new ArrayList<>();

@@ -50,7 +50,7 @@ class MoveAndElectionTest {
     }
 
     @Test
-    void givenAVoteForTheHeir_whenAskedToTakeTheSlots_thenTheTargetRefuses() {
+    void givenAVoteForTheCandidate_whenAskedToTakeTheSlots_thenTheTargetRefuses() {
         assertThat(
                         voter().command(
                                         new ClusterCommand.TakeSlots(
@@ -59,7 +59,7 @@ class MoveAndElectionTest {
     }
 
     @Test
-    void givenAVoteForTheHeir_whenTheTargetHasAnOlderClaim_thenItWaitsUntilTheVoteCannotWin() {
+    void givenAVoteForTheCandidate_whenTheTargetHasAnOlderClaim_thenItWaitsUntilTheVoteCannotWin() {
         var harness = voter();
         assertThat(targetMayServe(harness)).isFalse();
 
@@ -69,19 +69,19 @@ class MoveAndElectionTest {
     }
 
     @Test
-    void givenAVoteForTheHeir_whenItWinsOnlyTheOtherSlots_thenTheTargetMayServe() {
+    void givenAVoteForTheCandidate_whenItWinsOnlyTheOtherSlots_thenTheTargetMayServe() {
         var harness = voter();
-        var heir = harness.peer(5);
-        heir.primary = null;
-        heir.configEpoch = 50;
-        heir.slots = heir.slots.minus(MOVING);
+        var candidate = harness.peer(5);
+        candidate.primary = null;
+        candidate.configEpoch = 50;
+        candidate.slots = candidate.slots.minus(MOVING);
         harness.pings(5);
 
         assertThat(targetMayServe(harness)).isTrue();
     }
 
     @Test
-    void givenMovingSlots_whenTheHeirAsksForVotes_thenItsEpochIsAboveAnyOfTheTarget() {
+    void givenMovingSlots_whenTheCandidateAsksForVotes_thenItsEpochIsAboveAnyOfTheTarget() {
         var harness = EngineHarness.replica();
         long epochMax = harness.view.currentEpoch() + ClusterCommand.TakeSlots.EPOCHS_AHEAD;
         harness.step(
@@ -103,9 +103,9 @@ class MoveAndElectionTest {
 
     /// Replica 5 has won with the slots that node 2 is known to have. Then node 2 comes back with `taken` too, under an epoch of which nobody has heard.
     private static void replacedTargetReturns(EngineHarness harness, SlotSet taken) {
-        var heir = harness.peer(5);
-        heir.primary = null;
-        heir.configEpoch = 2003;
+        var candidate = harness.peer(5);
+        candidate.primary = null;
+        candidate.configEpoch = 2003;
         harness.pings(5);
         var target = harness.peer(2);
         target.slots = target.slots.union(taken);

@@ -150,7 +150,7 @@ class SlotOwnershipTest {
     }
 
     @Test
-    void givenPrimaryThatStepsDown_whenItsSuccessorIsOfItsShard_thenItsSlotsStayUntilClaimed() {
+    void givenPrimaryThatStepsDown_whenTheNewPrimaryIsOfItsShard_thenItsSlotsStayUntilClaimed() {
         var two = harness.peer(2);
         two.primary = EngineHarness.id(5);
 
@@ -261,12 +261,12 @@ class SlotOwnershipTest {
     }
 
     @Test
-    void givenASuccessor_whenTheLastSlotsTurnOutToHaveMovedElsewhere_thenItIsFollowed() {
+    void givenANewPrimary_whenTheLastSlotsTurnOutToHaveMovedElsewhere_thenItIsFollowed() {
         var away = EngineHarness.primary();
-        EngineHarness.Peer successor = away.peer(4);
-        successor.primary = null;
-        successor.slots = EngineHarness.slots(16, 5000);
-        successor.configEpoch = 5;
+        EngineHarness.Peer newPrimary = away.peer(4);
+        newPrimary.primary = null;
+        newPrimary.slots = EngineHarness.slots(16, 5000);
+        newPrimary.configEpoch = 5;
         away.pings(4);
         EngineHarness.Peer target = away.peer(2);
         target.slots = target.slots.union(EngineHarness.slots(0, 15));
@@ -274,6 +274,6 @@ class SlotOwnershipTest {
 
         away.pings(2);
 
-        assertThat(away.me().primary()).isEqualTo(successor.id);
+        assertThat(away.me().primary()).isEqualTo(newPrimary.id);
     }
 }

@@ -139,7 +139,8 @@ class VotingTest {
     }
 
     @Test
-    void givenPrimaryThatFollowedItsSuccessor_whenItIsElectedAgainAtOnce_thenItsLeaseIsConfirmed() {
+    void
+            givenPrimaryThatFollowedTheNewPrimary_whenItIsElectedAgainAtOnce_thenItsLeaseIsConfirmed() {
         handOver(5, 4);
 
         request(2, 5, MessageFlags.FORCE_ACK);

@@ -126,24 +126,24 @@ class DataLossTest {
     }
 
     @Test
-    void givenAFormerPrimaryWithAHigherOffset_whenItsSuccessorRestarts_thenTheLaterHistoryWins() {
+    void givenAFormerPrimaryWithAHigherOffset_whenTheNewPrimaryRestarts_thenTheLaterHistoryWins() {
         Seeds.forEachSeed(
                 SEEDS,
                 seed -> {
                     var cluster = start(seed, SimHost.Files.AOF);
                     SimNode former = cluster.node(0);
-                    SimNode successor = cluster.node(3);
-                    successor.host.linkCut = true;
+                    SimNode newPrimary = cluster.node(3);
+                    newPrimary.host.linkCut = true;
                     cluster.runFor(12_000);
                     cluster.kill(former);
                     cluster.runFor(4_000);
-                    successor.host.linkCut = false;
-                    Write written = successor.host.data.of(0);
-                    cluster.kill(successor);
-                    assertThat(former.offset()).isGreaterThan(successor.offset());
+                    newPrimary.host.linkCut = false;
+                    Write written = newPrimary.host.data.of(0);
+                    cluster.kill(newPrimary);
+                    assertThat(former.offset()).isGreaterThan(newPrimary.offset());
 
                     cluster.restart(former);
-                    cluster.restart(successor);
+                    cluster.restart(newPrimary);
 
                     assertKept(cluster, written);
                 });
@@ -151,24 +151,24 @@ class DataLossTest {
 
     @Test
     void
-            givenAnIsolatedFormerPrimary_whenItsSuccessorMigratesASlotAndRestartsEmpty_thenItTakesOver() {
+            givenAnIsolatedFormerPrimary_whenTheNewPrimaryMigratesASlotAndRestartsEmpty_thenItTakesOver() {
         Seeds.forEachSeed(
                 SEEDS,
                 seed -> {
                     var cluster = start(seed, SimHost.Files.NONE);
-                    SimNode successor = cluster.node(3);
-                    Write replicated = successor.host.data.of(0);
+                    SimNode newPrimary = cluster.node(3);
+                    Write replicated = newPrimary.host.data.of(0);
                     cluster.isolate(cluster.node(0));
-                    cluster.runUntil(successor::serves, 5, SECONDS);
+                    cluster.runUntil(newPrimary::serves, 5, SECONDS);
                     SlotMigration.begin(
-                            cluster, DataSet.SLOTS.get(1), successor, cluster.node(1), 100);
+                            cluster, DataSet.SLOTS.get(1), newPrimary, cluster.node(1), 100);
                     cluster.runFor(3_000);
                     assertThat(cluster.serving(DataSet.SLOTS.get(1))).isSameAs(cluster.node(1));
-                    cluster.kill(successor);
-                    successor.host.loseFiles();
+                    cluster.kill(newPrimary);
+                    newPrimary.host.loseFiles();
 
                     cluster.healAll();
-                    cluster.restart(successor);
+                    cluster.restart(newPrimary);
 
                     assertKept(cluster, replicated);
                 });
@@ -190,7 +190,7 @@ class DataLossTest {
     }
 
     @Test
-    void givenAForgottenPrimary_whenItStartsAndCannotHearItsSuccessor_thenItNeverServes() {
+    void givenAForgottenPrimary_whenItStartsAndCannotHearTheNewPrimary_thenItNeverServes() {
         Seeds.forEachSeed(
                 SEEDS,
                 seed -> {

@@ -389,7 +389,7 @@ final class Scenarios {
         }
         SimNode contact = any();
         SimNode primary = cluster.serving(random.nextInt(Slot.COUNT));
-        SimNode added = cluster.addStranger();
+        SimNode added = cluster.addUnknownNode();
         meet(added, contact);
         cluster.runFor(1_500);
         if (primary != null) {

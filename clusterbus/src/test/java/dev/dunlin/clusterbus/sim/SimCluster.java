@@ -127,16 +127,16 @@ public final class SimCluster {
     }
 
     /// {@return nodes that were never introduced to each other}
-    public static SimCluster strangers(long seed, int count, EngineConfig config) {
+    public static SimCluster unknownNodes(long seed, int count, EngineConfig config) {
         var cluster = new SimCluster(seed, config);
         for (int i = 0; i < count; i++) {
-            cluster.addStranger();
+            cluster.addUnknownNode();
         }
         return cluster;
     }
 
     /// {@return a further node that knows nobody}
-    public SimNode addStranger() {
+    public SimNode addUnknownNode() {
         SplittableRandom nodeRandom = random.split();
         EngineConfig config = configOf(nodes.size());
         PersistedState state =
@@ -149,7 +149,7 @@ public final class SimCluster {
     /// {@return a node with a new id and no files, which starts at the address of `dead`}
     SimNode addBlankAt(SimNode dead) {
         trace.say(clock, "n" + nodes.size(), "--- blank node at the address of n" + dead.index);
-        SimNode blank = addStranger();
+        SimNode blank = addUnknownNode();
         blank.die(true);
         moveTo(blank, dead.ip);
         restart(blank);

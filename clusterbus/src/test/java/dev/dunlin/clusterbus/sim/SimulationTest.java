@@ -285,15 +285,15 @@ class SimulationTest {
             int[] slots = {0, Slot.COUNT - 1};
             List<SimNode> successors = new ArrayList<>();
             for (int slot : slots) {
-                SimNode successor = cluster.replicasOf(serving(cluster, slot)).getFirst();
-                ok(successor, new ClusterCommand.Failover(FailoverMode.COORDINATED));
-                successors.add(successor);
+                SimNode newPrimary = cluster.replicasOf(serving(cluster, slot)).getFirst();
+                ok(newPrimary, new ClusterCommand.Failover(FailoverMode.COORDINATED));
+                successors.add(newPrimary);
             }
             for (int i = 0; i < slots.length; i++) {
                 int slot = slots[i];
-                SimNode successor = successors.get(i);
+                SimNode newPrimary = successors.get(i);
                 cluster.runUntil(
-                        () -> cluster.serving(slot) == successor, 700, TimeUnit.MILLISECONDS);
+                        () -> cluster.serving(slot) == newPrimary, 700, TimeUnit.MILLISECONDS);
             }
         }
     }
@@ -302,18 +302,18 @@ class SimulationTest {
     private static long handOver(SimCluster cluster, int turn) {
         SimNode old = serving(cluster, 0);
         List<SimNode> replicas = cluster.replicasOf(old);
-        SimNode successor = replicas.get(turn % replicas.size());
-        ok(successor, new ClusterCommand.Failover(FailoverMode.COORDINATED));
+        SimNode newPrimary = replicas.get(turn % replicas.size());
+        ok(newPrimary, new ClusterCommand.Failover(FailoverMode.COORDINATED));
         cluster.runUntil(() -> cluster.serving(0) == null, 5, TimeUnit.SECONDS);
         long pausedMs = cluster.nowMs();
         cluster.runUntil(() -> cluster.serving(0) != null, 20, TimeUnit.SECONDS);
-        assertThat(serving(cluster, 0).index).isEqualTo(successor.index);
+        assertThat(serving(cluster, 0).index).isEqualTo(newPrimary.index);
         return cluster.nowMs() - pausedMs;
     }
 
     @Test
-    void givenStrangers_whenTheyMeet_thenTheyFormACluster() {
-        var cluster = SimCluster.strangers(5, 6, SimCluster.config());
+    void givenUnknownNodes_whenTheyMeet_thenTheyFormACluster() {
+        var cluster = SimCluster.unknownNodes(5, 6, SimCluster.config());
         for (int i = 0; i < 3; i++) {
             SimNode node = cluster.node(i);
             var range = new SlotRange(Slot.COUNT * i / 3, Slot.COUNT * (i + 1) / 3 - 1);

@@ -20,19 +20,19 @@ final class Audit {
     private long denials;
 
     /// Logs the workflow in the reply to a changing call. A plan or a dry run has none.
-    void ordered(Visit visit, Object reply) {
+    void ordered(CallInfo info, Object reply) {
         if (reply instanceof ChangeResponse change && change.hasWorkflow()) {
-            ordered(visit, change.getWorkflow());
+            ordered(info, change.getWorkflow());
         } else if (reply instanceof Workflow workflow) {
             LOG.info(
                     "change ordered workflow={} kind={} {}",
                     workflow.getId(),
                     workflow.getKind(),
-                    visit);
+                    info);
         }
     }
 
-    synchronized void denied(Visit visit, Role needed) {
+    synchronized void denied(CallInfo info, Role needed) {
         long nowNs = System.nanoTime();
         if (nowNs - windowStartNs > WINDOW_NS) {
             windowStartNs = nowNs;
@@ -40,7 +40,7 @@ final class Audit {
         }
         denials++;
         if (denials <= DENIALS_PER_WINDOW_MAX) {
-            LOG.warn("call denied needs={} {}", needed.word(), visit);
+            LOG.warn("call denied needs={} {}", needed.word(), info);
         } else if (denials == DENIALS_PER_WINDOW_MAX + 1) {
             LOG.warn(
                     "many calls are denied; for some seconds they are only counted in the metrics");

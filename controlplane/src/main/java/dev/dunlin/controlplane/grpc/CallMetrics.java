@@ -54,7 +54,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
         @Override
         public void streamClosed(Status status) {
             var called = method;
-            String name = called == null ? "unknown" : Visit.shortName(called);
+            String name = called == null ? "unknown" : CallInfo.shortName(called);
             calls.labelValues(name, status.getCode().name()).inc();
             if (called != null && called.getType().serverSendsOneMessage()) {
                 durations.labelValues(name).observe((System.nanoTime() - startNs) / 1e9);

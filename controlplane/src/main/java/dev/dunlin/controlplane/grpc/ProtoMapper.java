@@ -229,7 +229,7 @@ final class ProtoMapper {
                         .addAllWarnings(plan.warnings())
                         .setSlotsToMove(plan.slotsToMove())
                         .setKeysToMove(plan.keysToMove());
-        for (Step.MoveSlots move : plan.moves()) {
+        for (Step.MigrateSlots move : plan.moves()) {
             message.addMoves(
                     Move.newBuilder()
                             .setSourceId(move.source().primary().value())

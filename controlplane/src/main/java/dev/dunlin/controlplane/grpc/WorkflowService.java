@@ -31,12 +31,12 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
 
     private final Changes changes;
     private final WorkflowRunner runner;
-    private final Gate gate;
+    private final AccessInterceptor access;
 
-    public WorkflowService(Changes changes, WorkflowRunner runner, Gate gate) {
+    public WorkflowService(Changes changes, WorkflowRunner runner, AccessInterceptor access) {
         this.changes = changes;
         this.runner = runner;
-        this.gate = gate;
+        this.access = access;
     }
 
     @Override
@@ -45,7 +45,7 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
                 observer,
                 () -> {
                     var plan = changes.plan(request.getPlanId());
-                    gate.requireRoleFor(plan.kind());
+                    access.requireRoleFor(plan.kind());
                     if (!plan.hash().equals(request.getPlanHash())) {
                         throw new Refused(
                                 Refused.Code.STALE_PLAN,
@@ -83,7 +83,7 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
 
     /// {@return `id`, if the caller may steer that workflow}
     private String steerable(String id) throws Refused {
-        gate.requireRoleFor(find(id).status().plan().kind());
+        access.requireRoleFor(find(id).status().plan().kind());
         return id;
     }
 

@@ -113,7 +113,7 @@ public final class HealthChecks {
     /// Open slots that are alike: the same node has them open towards the same peer, and the same command settles them.
     ///
     /// @param command the command without its slots, empty when there is none
-    private record Alike(NodeId holder, String state, String command) {
+    private record OpenSlotGroup(NodeId holder, String state, String command) {
         String remedy(SlotSet slots) {
             return command.startsWith(RESHARD)
                     ? command + " --slots " + slots.toString().replace(' ', ',')
@@ -122,12 +122,13 @@ public final class HealthChecks {
     }
 
     private void openSlots() {
-        var groups = new LinkedHashMap<Alike, SlotSet>();
+        var groups = new LinkedHashMap<OpenSlotGroup, SlotSet>();
         // A replica's marks have no effect, and no command clears them.
         for (ClusterNode holder : topology.primaries()) {
             for (OpenSlot open : holder.openSlots()) {
                 var alike =
-                        new Alike(holder.id(), state(holder, open), settleCommand(open, holder));
+                        new OpenSlotGroup(
+                                holder.id(), state(holder, open), settleCommand(open, holder));
                 groups.merge(alike, SlotSet.of(open.slot()), SlotSet::union);
             }
         }

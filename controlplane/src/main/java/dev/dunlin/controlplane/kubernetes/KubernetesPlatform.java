@@ -74,13 +74,13 @@ public final class KubernetesPlatform implements Platform {
     }
 
     @Override
-    public Facts look(Layout layout) throws IOException {
-        var troubles = new ArrayList<String>();
+    public Facts observe(Layout layout) throws IOException {
+        var warnings = new ArrayList<String>();
         var sets = new ArrayList<StatefulSet>();
         for (int shard = 0; shard < layout.shards().size(); shard++) {
             StatefulSet set = statefulSet(shard);
             if (set == null) {
-                troubles.add(
+                warnings.add(
                         "StatefulSet "
                                 + names.shard(shard)
                                 + " is missing; helm upgrade brings it back");
@@ -91,7 +91,7 @@ public final class KubernetesPlatform implements Platform {
         var outdated = new HashSet<HostPort>();
         String unsettled = "";
         for (StatefulSet set : sets) {
-            volumes.grow(set).ifPresent(troubles::add);
+            volumes.grow(set).ifPresent(warnings::add);
         }
         boolean rolling = sets.stream().anyMatch(set -> isOrdered(set) && !isUpToDate(set));
         for (HostPort place : rolling ? layout.places() : List.<HostPort>of()) {
@@ -108,7 +108,7 @@ public final class KubernetesPlatform implements Platform {
                 unsettled = "pods of " + set.getMetadata().getName() + " are not available yet";
             }
         }
-        return new Facts(outdated, unsettled, surplus(layout), troubles);
+        return new Facts(outdated, unsettled, surplus(layout), warnings);
     }
 
     private @Nullable StatefulSet statefulSet(int shard) throws IOException {
@@ -249,7 +249,7 @@ public final class KubernetesPlatform implements Platform {
     }
 
     @Override
-    public void tell(Notice notice) throws IOException {
+    public void report(Notice notice) throws IOException {
         String now = Instant.now().toString();
         StatefulSet self =
                 get(() ->

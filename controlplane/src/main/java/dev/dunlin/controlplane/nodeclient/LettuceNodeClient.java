@@ -8,8 +8,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.nodeclient.NodeClient.MigrationStatus;
 import dev.dunlin.controlplane.nodeclient.NodeClient.SlotState;
-import dev.dunlin.controlplane.nodeclient.NodeClient.Transfer;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
@@ -42,11 +42,11 @@ public final class LettuceNodeClient implements NodeClient {
     private static final int PIPELINE_COMMANDS_MAX = 1_000;
 
     private final NodeConnections connections;
-    private final MigrateTargets targets;
+    private final MigrateArguments targets;
 
     public LettuceNodeClient(Credentials credentials) {
         connections = new NodeConnections(credentials);
-        targets = new MigrateTargets(connections, credentials);
+        targets = new MigrateArguments(connections, credentials);
     }
 
     @Override
@@ -195,7 +195,7 @@ public final class LettuceNodeClient implements NodeClient {
     }
 
     @Override
-    public List<Transfer> transfers(HostPort node) throws NodeException {
+    public List<MigrationStatus> slotMigrations(HostPort node) throws NodeException {
         List<Object> replies =
                 connections.ask(
                         node,
@@ -203,14 +203,14 @@ public final class LettuceNodeClient implements NodeClient {
                         new ArrayOutput<>(CODEC),
                         cluster("GETSLOTMIGRATIONS"));
         try {
-            return Transfers.parse(replies);
+            return MigrationStatusParser.parse(replies);
         } catch (IllegalArgumentException e) {
             throw new NodeException(node, Reason.MALFORMED, String.valueOf(e.getMessage()));
         }
     }
 
     @Override
-    public void cancelTransfers(HostPort node) throws NodeException {
+    public void cancelSlotMigrations(HostPort node) throws NodeException {
         status(node, cluster("CANCELSLOTMIGRATIONS"));
     }
 

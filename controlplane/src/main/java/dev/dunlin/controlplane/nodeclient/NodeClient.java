@@ -39,7 +39,7 @@ public interface NodeClient extends AutoCloseable {
     /// A move of whole slots, which the nodes at both ends carry out by themselves.
     ///
     /// @param text why it has failed, or how far it is
-    record Transfer(SlotSet slots, NodeId target, State state, String text) {
+    record MigrationStatus(SlotSet slots, NodeId target, State state, String text) {
         /// Where it stands.
         public enum State {
             RUNNING,
@@ -79,14 +79,14 @@ public interface NodeClient extends AutoCloseable {
     List<NodeException> setSlotEverywhere(Collection<HostPort> nodes, int slot, SlotState state);
 
     /// Tells a primary to move slots to another one (CLUSTER MIGRATESLOTS). Older servers do not know the command. The move goes on
-    /// after the answer; see [#transfers].
+    /// after the answer; see [#slotMigrations].
     void migrateSlots(HostPort node, SlotSet slots, NodeId target) throws NodeException;
 
     /// {@return the moves of whole slots from and to this node that it remembers, the latest first}
-    List<Transfer> transfers(HostPort node) throws NodeException;
+    List<MigrationStatus> slotMigrations(HostPort node) throws NodeException;
 
     /// Ends all moves of whole slots away from this node. It keeps these slots, unless they have arrived already.
-    void cancelTransfers(HostPort node) throws NodeException;
+    void cancelSlotMigrations(HostPort node) throws NodeException;
 
     /// {@return the numbered databases in which the node has keys} Redis has only number 0 in a cluster, Valkey may have more.
     List<Integer> databases(HostPort node) throws NodeException;

@@ -15,62 +15,62 @@ import java.util.function.Consumer;
 public final class ClusterMetrics {
     private ClusterMetrics() {}
 
-    public static void register(Gauges gauges, Lookout lookout) {
+    public static void register(Gauges gauges, ClusterPoller poller) {
         gauges.flag(
                 "cluster_reachable",
                 "1 if a node answered at the last look.",
-                () -> lookout.last().snapshot() != null);
+                () -> poller.last().snapshot() != null);
         gauges.flag(
                 "cluster_healthy",
                 "1 if the cluster is reachable and no finding is an error.",
-                () -> isHealthy(lookout.last()));
+                () -> isHealthy(poller.last()));
         gauges.single(
                 "last_look_timestamp_seconds",
                 "When the cluster was last looked at.",
-                () -> lookout.last().unixMs() / 1000.0);
+                () -> poller.last().unixMs() / 1000.0);
         gauges.series(
                 "findings",
                 "What clusterctl check would report.",
                 List.of("check", "severity"),
-                out -> findings(lookout.last(), out));
+                out -> findings(poller.last(), out));
         gauges.series(
                 "slots",
                 "Slots with and without an owner.",
                 List.of("state"),
-                ifSeen(lookout, ClusterMetrics::slots));
+                ifSeen(poller, ClusterMetrics::slots));
         gauges.series(
                 "open_slots",
                 "Slots that are marked as migrating or importing.",
                 List.of(),
-                ifSeen(lookout, ClusterMetrics::openSlots));
+                ifSeen(poller, ClusterMetrics::openSlots));
         gauges.series(
                 "nodes",
                 "Members of the cluster; up if they answer and have not failed.",
                 List.of("role", "state"),
-                ifSeen(lookout, ClusterMetrics::nodes));
+                ifSeen(poller, ClusterMetrics::nodes));
     }
 
     private static Consumer<GaugeWithCallback.Callback> ifSeen(
-            Lookout lookout, BiConsumer<ClusterSnapshot, GaugeWithCallback.Callback> values) {
+            ClusterPoller poller, BiConsumer<ClusterSnapshot, GaugeWithCallback.Callback> values) {
         return out ->
-                Optional.ofNullable(lookout.last().snapshot())
+                Optional.ofNullable(poller.last().snapshot())
                         .ifPresent(snapshot -> values.accept(snapshot, out));
     }
 
-    private static boolean isHealthy(Lookout.Look look) {
-        return look.snapshot() != null
-                && look.findings().stream()
+    private static boolean isHealthy(ClusterPoller.Poll poll) {
+        return poll.snapshot() != null
+                && poll.findings().stream()
                         .noneMatch(finding -> finding.severity() == Finding.Severity.ERROR);
     }
 
-    private static void findings(Lookout.Look look, GaugeWithCallback.Callback out) {
-        if (look.snapshot() == null) {
+    private static void findings(ClusterPoller.Poll poll, GaugeWithCallback.Callback out) {
+        if (poll.snapshot() == null) {
             return;
         }
         for (var check : Finding.Check.values()) {
             for (var severity : Finding.Severity.values()) {
                 long count =
-                        look.findings().stream()
+                        poll.findings().stream()
                                 .filter(each ->
                                         each.check() == check && each.severity() == severity)
                                 .count();

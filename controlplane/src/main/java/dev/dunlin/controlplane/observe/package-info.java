@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// What the control plane shows to monitoring: metrics, probes and the format of its log.
 ///
-/// Read [HttpPages] first, then [ClusterMetrics], then [Lookout].
+/// Read [HttpPages] first, then [ClusterMetrics], then [ClusterPoller].
 @NullMarked
 package dev.dunlin.controlplane.observe;
 

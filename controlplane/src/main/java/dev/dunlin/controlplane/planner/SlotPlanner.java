@@ -25,7 +25,7 @@ public final class SlotPlanner {
     ///
     /// There are none when every shard is within `threshold` (0.02 is two percent) of its share already, unless a shard of weight
     /// 0 still owns something. Throws `IllegalArgumentException` when all weights are 0.
-    public static List<SlotMove> rebalance(List<ShardSlots> shards, double threshold) {
+    public static List<PlannedMigration> rebalance(List<ShardSlots> shards, double threshold) {
         var goals = goals(shards);
         if (withinThreshold(shards, threshold)) {
             return List.of();
@@ -36,7 +36,8 @@ public final class SlotPlanner {
     /// {@return the moves that bring `count` slots to `target`, taken from each source in proportion to what it has}
     ///
     /// Throws `IllegalArgumentException` when the sources have fewer.
-    public static List<SlotMove> reshard(List<ShardSlots> sources, ShardSlots target, int count) {
+    public static List<PlannedMigration> reshard(
+            List<ShardSlots> sources, ShardSlots target, int count) {
         int available = sources.stream().mapToInt(source -> source.slots().count()).sum();
         if (count > available) {
             throw new IllegalArgumentException(
@@ -56,20 +57,20 @@ public final class SlotPlanner {
     }
 
     /// {@return the moves that bring exactly `slots` to `target`, one per owner; slots that it owns already are skipped}
-    public static List<SlotMove> moveExactly(
+    public static List<PlannedMigration> moveExactly(
             List<ShardSlots> shards, NodeId target, SlotSet slots) {
-        var moves = new ArrayList<SlotMove>();
+        var moves = new ArrayList<PlannedMigration>();
         for (ShardSlots shard : sortedById(shards)) {
             var taken = shard.slots().intersect(slots);
             if (!taken.isEmpty() && !shard.primary().equals(target)) {
-                moves.add(new SlotMove(shard.primary(), target, taken));
+                moves.add(new PlannedMigration(shard.primary(), target, taken));
             }
         }
         return moves;
     }
 
     /// {@return the number of slots that `moves` carry}
-    public static int slotCount(List<SlotMove> moves) {
+    public static int slotCount(List<PlannedMigration> moves) {
         return moves.stream().mapToInt(move -> move.slots().count()).sum();
     }
 
@@ -191,12 +192,13 @@ public final class SlotPlanner {
     }
 
     /// Turns goals into moves: the largest surplus feeds the largest deficit until nothing is left over.
-    private static List<SlotMove> settle(List<ShardSlots> shards, Map<NodeId, Integer> goals) {
+    private static List<PlannedMigration> settle(
+            List<ShardSlots> shards, Map<NodeId, Integer> goals) {
         var accounts =
                 sortedById(shards).stream()
                         .map(shard -> new Account(shard, goals.getOrDefault(shard.primary(), 0)))
                         .toList();
-        var moves = new ArrayList<SlotMove>();
+        var moves = new ArrayList<PlannedMigration>();
         while (true) {
             Account source = accounts.getFirst();
             Account target = accounts.getFirst();
@@ -213,7 +215,7 @@ public final class SlotPlanner {
             source.over -= count;
             target.owned = target.owned.union(slots);
             target.over += count;
-            moves.add(new SlotMove(source.primary, target.primary, slots));
+            moves.add(new PlannedMigration(source.primary, target.primary, slots));
         }
     }
 

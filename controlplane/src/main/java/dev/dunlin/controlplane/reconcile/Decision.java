@@ -13,7 +13,7 @@ public sealed interface Decision {
     String text();
 
     /// The cluster is in its wanted state.
-    record Rest() implements Decision {
+    record Converged() implements Decision {
         @Override
         public String text() {
             return "the cluster is as it is wanted";

@@ -32,8 +32,9 @@ final class Observer {
         this.round = new Round(threads);
     }
 
-    Sight look(Layout layout, Platform platform, boolean movesCutOff) throws IOException {
-        Map<HostPort, Seat> found = round.ask(layout.places(), this::seat);
+    ClusterObservation observe(Layout layout, Platform platform, boolean migrationInterrupted)
+            throws IOException {
+        Map<HostPort, NodeObservation> found = round.ask(layout.places(), this::occupant);
         Topology members = Topology.EMPTY;
         boolean agreed = false;
         Map<NodeId, Boolean> inSync = new HashMap<>();
@@ -45,47 +46,44 @@ final class Observer {
         } catch (NodeException _) {
             // No node answers, so the seats are silent too, and say why.
         }
-        var seats = new HashMap<HostPort, Seat>();
+        var nodes = new HashMap<HostPort, NodeObservation>();
         for (var entry : found.entrySet()) {
-            Seat seat = entry.getValue();
-            if (seat instanceof Seat.Stranger stranger) {
-                seat =
-                        members.node(stranger.id()).isPresent()
-                                ? new Seat.Member(
-                                        stranger.id(), inSync.getOrDefault(stranger.id(), false))
-                                : withKeys(entry.getKey(), stranger);
+            NodeObservation occupant = entry.getValue();
+            if (occupant instanceof NodeObservation.UnknownNode unknown) {
+                occupant =
+                        members.node(unknown.id()).isPresent()
+                                ? new NodeObservation.Member(
+                                        unknown.id(), inSync.getOrDefault(unknown.id(), false))
+                                : withKeys(entry.getKey(), unknown);
             }
-            seats.put(entry.getKey(), seat);
+            nodes.put(entry.getKey(), occupant);
         }
-        return new Sight(members, seats, agreed, movesCutOff, platform.look(layout));
+        return new ClusterObservation(
+                members, nodes, agreed, migrationInterrupted, platform.observe(layout));
     }
 
-    private Seat withKeys(HostPort place, Seat.Stranger stranger) {
+    private NodeObservation withKeys(HostPort place, NodeObservation.UnknownNode unknown) {
         try {
             long keys = client.countKeys(place, SlotSet.ALL);
-            return new Seat.Stranger(
-                    stranger.id(),
-                    stranger.replica(),
-                    stranger.knownNodes(),
-                    keys,
-                    stranger.slots());
+            return new NodeObservation.UnknownNode(
+                    unknown.id(), unknown.replica(), unknown.knownNodes(), keys, unknown.slots());
         } catch (NodeException e) {
-            return new Seat.Silent(e.text());
+            return new NodeObservation.Unreachable(e.text());
         }
     }
 
-    private Seat seat(HostPort place) {
+    private NodeObservation occupant(HostPort place) {
         try {
             var view = client.clusterNodes(place);
             for (ClusterNode node : view) {
                 if (node.flags().isMyself()) {
-                    return new Seat.Stranger(
+                    return new NodeObservation.UnknownNode(
                             node.id(), !node.isPrimary(), view.size(), 0, node.slots().count());
                 }
             }
-            return new Seat.Silent("it does not list itself");
+            return new NodeObservation.Unreachable("it does not list itself");
         } catch (NodeException e) {
-            return new Seat.Silent(e.text());
+            return new NodeObservation.Unreachable(e.text());
         }
     }
 

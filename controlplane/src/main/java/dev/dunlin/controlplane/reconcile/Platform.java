@@ -15,7 +15,7 @@ public interface Platform extends AutoCloseable {
     Platform NONE =
             new Platform() {
                 @Override
-                public Facts look(Layout layout) {
+                public Facts observe(Layout layout) {
                     return Facts.NONE;
                 }
 
@@ -30,7 +30,7 @@ public interface Platform extends AutoCloseable {
                 }
 
                 @Override
-                public void tell(Notice notice) {}
+                public void report(Notice notice) {}
 
                 @Override
                 public void close() {}
@@ -51,18 +51,18 @@ public interface Platform extends AutoCloseable {
     /// @param outdated places whose process has to be restarted to get its new settings or program
     /// @param unsettled what is being started or stopped just now, as text; empty when nothing is
     /// @param surplus the next shard to be taken away once its nodes have left the cluster
-    /// @param troubles what people should know, such as a shard without processes
+    /// @param warnings what people should know, such as a shard without processes
     record Facts(
             Set<HostPort> outdated,
             String unsettled,
             Optional<Surplus> surplus,
-            List<String> troubles) {
+            List<String> warnings) {
         static final Facts NONE = new Facts(Set.of(), "", Optional.empty(), List.of());
 
         /// Copies set and list.
         public Facts {
             outdated = Set.copyOf(outdated);
-            troubles = List.copyOf(troubles);
+            warnings = List.copyOf(warnings);
         }
     }
 
@@ -71,7 +71,7 @@ public interface Platform extends AutoCloseable {
     /// @param reason one word in camel case, for filters
     record Notice(boolean warning, String reason, String text) {}
 
-    Facts look(Layout layout) throws IOException;
+    Facts observe(Layout layout) throws IOException;
 
     /// Ends the process at this place; the platform starts it again with the current settings.
     void restart(HostPort place) throws IOException;
@@ -79,7 +79,7 @@ public interface Platform extends AutoCloseable {
     /// Ends the processes of a shard for good. The platform's own rules decide whether its data is kept.
     void drop(Surplus surplus) throws IOException;
 
-    void tell(Notice notice) throws IOException;
+    void report(Notice notice) throws IOException;
 
     @Override
     void close();

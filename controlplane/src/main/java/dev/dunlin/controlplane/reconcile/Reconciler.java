@@ -39,7 +39,7 @@ public final class Reconciler implements AutoCloseable {
 
     /// The pause after a look, in multiples of the time that the look took: even in a large cluster, looking
     /// takes a tenth of the time at most.
-    private static final int PAUSE_PER_LOOK = 9;
+    private static final int PAUSE_PER_OBSERVATION = 9;
 
     private final Layout layout;
     private final NodeClient client;
@@ -93,11 +93,13 @@ public final class Reconciler implements AutoCloseable {
             while (closed.getCount() > 0) {
                 long beganNs = pacer.nowNs();
                 Duration pause = turn();
-                long lookedNs = pacer.nowNs() - beganNs;
+                long observedNs = pacer.nowNs() - beganNs;
                 pacer.pause(
                         pause.compareTo(PAUSE_BUSY) <= 0
                                 ? pause
-                                : longer(pause, Duration.ofNanos(lookedNs * PAUSE_PER_LOOK)),
+                                : longer(
+                                        pause,
+                                        Duration.ofNanos(observedNs * PAUSE_PER_OBSERVATION)),
                         closed);
             }
         } catch (InterruptedException _) {
@@ -122,7 +124,7 @@ public final class Reconciler implements AutoCloseable {
             }
             Decision decision = decide();
             carryOut(decision);
-            if (decision instanceof Decision.Rest) {
+            if (decision instanceof Decision.Converged) {
                 failures = 0;
                 lacksRoom = false;
                 return PAUSE_IDLE;
@@ -131,19 +133,19 @@ public final class Reconciler implements AutoCloseable {
         } catch (Refused e) {
             if (e.code() == Refused.Code.NO_ROOM) {
                 lacksRoom = true;
-                tell(
+                report(
                         true,
                         "NoRoom",
                         e.text() + "; raise the nodes' memory, delete keys, or keep more shards");
             } else {
-                tell(false, "Waiting", "not now: " + e.text());
+                report(false, "Waiting", "not now: " + e.text());
             }
             return PAUSE_IDLE;
         } catch (NodeException e) {
-            tell(false, "Waiting", "a node does not do its part: " + e.text());
+            report(false, "Waiting", "a node does not do its part: " + e.text());
             return PAUSE_IDLE;
         } catch (IOException e) {
-            tell(true, "PlatformFailed", String.valueOf(e.getMessage()));
+            report(true, "PlatformFailed", String.valueOf(e.getMessage()));
             return backOff();
         } catch (RuntimeException e) {
             // One failed turn must not end the reconciler.
@@ -166,7 +168,7 @@ public final class Reconciler implements AutoCloseable {
         }
         Failure failure = last.get().failure();
         lacksRoom |= failure != null && failure.code().equals(NodeException.Reason.NO_ROOM.name());
-        tell(
+        report(
                 true,
                 "ChangeFailed",
                 "will be tried again: " + (failure == null ? "no reason given" : failure.text()));
@@ -198,7 +200,7 @@ public final class Reconciler implements AutoCloseable {
         if (reason.startsWith(REASON)
                 && !reason.equals(reason())
                 && running.state() == Workflow.State.RUNNING) {
-            tell(false, "Cancelled", "no longer wanted: " + running.plan().kind());
+            report(false, "Cancelled", "no longer wanted: " + running.plan().kind());
             runner.cancel(running.id());
         } else if (!reason.startsWith(REASON)) {
             status = "waiting for workflow " + running.id() + ", which somebody has started";
@@ -209,7 +211,7 @@ public final class Reconciler implements AutoCloseable {
         return REASON + layout.text();
     }
 
-    private boolean movesCutOff() {
+    private boolean migrationInterrupted() {
         return runner.list(Integer.MAX_VALUE).stream()
                 .filter(workflow -> workflow.plan().kind() == Plan.Kind.REBALANCE_SLOTS)
                 .filter(workflow -> workflow.reason().startsWith(REASON))
@@ -219,30 +221,30 @@ public final class Reconciler implements AutoCloseable {
     }
 
     private Decision decide() throws IOException {
-        Sight sight = observer.look(layout, platform, movesCutOff());
-        for (String trouble : sight.platform().troubles()) {
-            tell(true, "Trouble", trouble);
+        ClusterObservation observation = observer.observe(layout, platform, migrationInterrupted());
+        for (String warning : observation.platform().warnings()) {
+            report(true, "Trouble", warning);
         }
-        Decision decision = Rules.decide(layout, sight);
+        Decision decision = Rules.decide(layout, observation);
         return lacksRoom && decision instanceof Decision.Rebalance
-                ? Rules.restartBefore(decision, layout, sight)
+                ? Rules.restartBefore(decision, layout, observation)
                 : decision;
     }
 
     private void carryOut(Decision decision) throws Refused, IOException, NodeException {
         switch (decision) {
-            case Decision.Rest _ -> tell(false, "AsWanted", decision.text());
-            case Decision.Wait _ -> tell(false, "Waiting", decision.text());
+            case Decision.Converged _ -> report(false, "AsWanted", decision.text());
+            case Decision.Wait _ -> report(false, "Waiting", decision.text());
             case Decision.Reset reset -> {
-                tell(false, "Changing", decision.text());
+                report(false, "Changing", decision.text());
                 client.resetHard(reset.place());
             }
             case Decision.Restart restart -> {
-                tell(false, "Restarting", decision.text());
+                report(false, "Restarting", decision.text());
                 platform.restart(restart.place());
             }
             case Decision.DropShard drop -> {
-                tell(false, "ScalingIn", decision.text());
+                report(false, "ScalingIn", decision.text());
                 platform.drop(drop.surplus());
             }
             default -> {
@@ -256,7 +258,7 @@ public final class Reconciler implements AutoCloseable {
                     throw e;
                 }
                 if (!plan.steps().isEmpty()) {
-                    tell(false, "Changing", decision.text());
+                    report(false, "Changing", decision.text());
                     start(plan);
                 }
             }
@@ -284,7 +286,7 @@ public final class Reconciler implements AutoCloseable {
     }
 
     /// Reports `text` to the log and to the platform, but not again while it stays the same.
-    private void tell(boolean warning, String reason, String text) {
+    private void report(boolean warning, String reason, String text) {
         if (text.equals(status)) {
             return;
         }
@@ -295,7 +297,7 @@ public final class Reconciler implements AutoCloseable {
             LOG.info("reconcile reason={} text={}", reason, text);
         }
         try {
-            platform.tell(new Platform.Notice(warning, reason, text));
+            platform.report(new Platform.Notice(warning, reason, text));
         } catch (IOException e) {
             LOG.warn("platform not told reason={} failure={}", reason, e.toString());
         }

@@ -2,9 +2,9 @@
 package dev.dunlin.controlplane.reconcile;
 
 import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.controlplane.reconcile.Seat.Member;
-import dev.dunlin.controlplane.reconcile.Seat.Silent;
-import dev.dunlin.controlplane.reconcile.Seat.Stranger;
+import dev.dunlin.controlplane.reconcile.NodeObservation.Member;
+import dev.dunlin.controlplane.reconcile.NodeObservation.UnknownNode;
+import dev.dunlin.controlplane.reconcile.NodeObservation.Unreachable;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.util.ArrayList;
@@ -25,19 +25,19 @@ import org.jspecify.annotations.Nullable;
 /// that may hold it does not answer.
 final class Rules {
     private final Layout layout;
-    private final Sight sight;
+    private final ClusterObservation observation;
 
     /// The primary of each wanted shard, by the shard's number.
     private final Map<Integer, ClusterNode> leaders = new TreeMap<>();
 
-    private final Set<NodeId> seated = new HashSet<>();
+    private final Set<NodeId> placed = new HashSet<>();
 
-    private Rules(Layout layout, Sight sight) {
+    private Rules(Layout layout, ClusterObservation observation) {
         this.layout = layout;
-        this.sight = sight;
-        for (Seat seat : sight.seats().values()) {
-            if (seat instanceof Member member) {
-                seated.add(member.id());
+        this.observation = observation;
+        for (NodeObservation occupant : observation.nodes().values()) {
+            if (occupant instanceof Member member) {
+                placed.add(member.id());
             }
         }
         for (int i = 0; i < layout.shards().size(); i++) {
@@ -48,11 +48,11 @@ final class Rules {
         }
     }
 
-    static Decision decide(Layout layout, Sight sight) {
-        if (sight.members().nodes().isEmpty()) {
-            return form(layout, sight);
+    static Decision decide(Layout layout, ClusterObservation observation) {
+        if (observation.members().nodes().isEmpty()) {
+            return form(layout, observation);
         }
-        var rules = new Rules(layout, sight);
+        var rules = new Rules(layout, observation);
         var steps =
                 List.<Step>of(
                         rules::restartOfSilent,
@@ -69,18 +69,19 @@ final class Rules {
                 return decision;
             }
         }
-        return new Decision.Rest();
+        return new Decision.Converged();
     }
 
     /// {@return the next step of a rolling restart, in place of a `move` for which the nodes lacked memory} New settings may raise their
     /// limits. An open slot must not meet a failover, so then the move stays first.
-    static Decision restartBefore(Decision move, Layout layout, Sight sight) {
+    static Decision restartBefore(Decision move, Layout layout, ClusterObservation observation) {
         boolean open =
-                sight.members().primaries().stream().anyMatch(node -> !node.openSlots().isEmpty());
+                observation.members().primaries().stream()
+                        .anyMatch(node -> !node.openSlots().isEmpty());
         Decision restart =
-                open || sight.platform().outdated().isEmpty()
+                open || observation.platform().outdated().isEmpty()
                         ? null
-                        : new Rules(layout, sight).restarts();
+                        : new Rules(layout, observation).restarts();
         return restart == null ? move : restart;
     }
 
@@ -90,16 +91,16 @@ final class Rules {
         @Nullable Decision decide();
     }
 
-    private static Decision form(Layout layout, Sight sight) {
+    private static Decision form(Layout layout, ClusterObservation observation) {
         HostPort silent = null;
         int answering = 0;
         for (HostPort place : layout.places()) {
-            switch (sight.seats().get(place)) {
-                case Stranger stranger when stranger.isBlank() -> answering++;
-                case Stranger stranger when stranger.keys() > 0 -> {
-                    return new Decision.Wait(foreign(place, stranger));
+            switch (observation.nodes().get(place)) {
+                case UnknownNode unknown when unknown.isBlank() -> answering++;
+                case UnknownNode unknown when unknown.keys() > 0 -> {
+                    return new Decision.Wait(foreign(place, unknown));
                 }
-                case Stranger _ -> {
+                case UnknownNode _ -> {
                     return new Decision.Reset(place);
                 }
                 case null, default -> silent = silent == null ? place : silent;
@@ -116,10 +117,10 @@ final class Rules {
         return new Decision.Form(layout.shards());
     }
 
-    private static String foreign(HostPort place, Stranger stranger) {
+    private static String foreign(HostPort place, UnknownNode unknown) {
         return place
                 + " holds "
-                + stranger.keys()
+                + unknown.keys()
                 + " keys and is not a member of this cluster: save what you need of them, then run"
                 + " FLUSHALL and CLUSTER RESET there";
     }
@@ -128,8 +129,8 @@ final class Rules {
     /// cannot start with its old settings.
     private @Nullable Decision restartOfSilent() {
         for (HostPort place : layout.places()) {
-            if (sight.platform().outdated().contains(place)
-                    && sight.seats().get(place) instanceof Silent) {
+            if (observation.platform().outdated().contains(place)
+                    && observation.nodes().get(place) instanceof Unreachable) {
                 return new Decision.Restart(place);
             }
         }
@@ -140,8 +141,8 @@ final class Rules {
         Decision waiting = null;
         for (int shard = 0; shard < layout.shards().size(); shard++) {
             for (HostPort place : layout.shards().get(shard)) {
-                if (sight.seats().get(place) instanceof Stranger stranger) {
-                    Decision decision = newcomer(shard, place, stranger);
+                if (observation.nodes().get(place) instanceof UnknownNode unknown) {
+                    Decision decision = newcomer(shard, place, unknown);
                     if (!(decision instanceof Decision.Wait)) {
                         return decision;
                     }
@@ -152,14 +153,14 @@ final class Rules {
         return waiting;
     }
 
-    private Decision newcomer(int shard, HostPort place, Stranger stranger) {
+    private Decision newcomer(int shard, HostPort place, UnknownNode unknown) {
         ClusterNode leader = leaders.get(shard);
         boolean served = leader != null && !leader.slots().isEmpty();
-        if (!stranger.isBlank()) {
+        if (!unknown.isBlank()) {
             // A replica's copy is not needed when another node serves the shard.
-            return stranger.keys() == 0 || (stranger.replica() && served)
+            return unknown.keys() == 0 || (unknown.replica() && served)
                     ? new Decision.Reset(place)
-                    : new Decision.Wait(foreign(place, stranger));
+                    : new Decision.Wait(foreign(place, unknown));
         }
         List<NodeId> gone =
                 predecessors(place).stream()
@@ -173,15 +174,15 @@ final class Rules {
         if (lost.isEmpty()) {
             return new Decision.JoinPrimary(place, gone);
         }
-        return successor(shard, lost.get())
+        return waitForSurvivor(shard, lost.get())
                 .map(Decision.class::cast)
                 .orElseGet(() -> new Decision.TakeOver(place, lost.get().id()));
     }
 
     /// {@return what to wait for before the shard of `lost` counts as lost; empty when no place can still have its data}
-    private Optional<Decision.Wait> successor(int shard, ClusterNode lost) {
+    private Optional<Decision.Wait> waitForSurvivor(int shard, ClusterNode lost) {
         for (HostPort place : layout.shards().get(shard)) {
-            if (sight.seats().get(place) instanceof Silent) {
+            if (observation.nodes().get(place) instanceof Unreachable) {
                 return Optional.of(
                         new Decision.Wait(
                                 "shard "
@@ -190,8 +191,9 @@ final class Rules {
                                         + place
                                         + ", which does not answer"));
             }
-            if (sight.seats().get(place) instanceof Member member
-                    && sight.members()
+            if (observation.nodes().get(place) instanceof Member member
+                    && observation
+                            .members()
                             .node(member.id())
                             .filter(node -> lost.id().equals(node.primary()) && !isAt(lost, place))
                             .isPresent()) {
@@ -208,10 +210,10 @@ final class Rules {
         for (int shard = 0; shard < layout.shards().size(); shard++) {
             ClusterNode leader = leaders.get(shard);
             for (HostPort place : layout.shards().get(shard)) {
-                if (!(sight.seats().get(place) instanceof Member member)) {
+                if (!(observation.nodes().get(place) instanceof Member member)) {
                     continue;
                 }
-                ClusterNode node = sight.members().node(member.id()).orElse(null);
+                ClusterNode node = observation.members().node(member.id()).orElse(null);
                 if (node == null || node.equals(leader)) {
                     continue;
                 }
@@ -233,34 +235,37 @@ final class Rules {
     private @Nullable Decision fromSurplusLeader(
             int shard, HostPort place, ClusterNode node, Member member) {
         ClusterNode primary =
-                node.primary() == null ? null : sight.members().node(node.primary()).orElse(null);
-        if (primary == null || primary.slots().isEmpty() || seated.contains(primary.id())) {
+                node.primary() == null
+                        ? null
+                        : observation.members().node(node.primary()).orElse(null);
+        if (primary == null || primary.slots().isEmpty() || placed.contains(primary.id())) {
             return null;
         }
         if (primary.isUsable()) {
-            return member.inSync() && sight.agreed()
+            return member.inSync() && observation.agreed()
                     ? new Decision.Promote(
                             node.id(), primary.name() + " is not wanted any more, " + place + " is")
                     : null;
         }
-        return isAt(primary, place) && successor(shard, primary).isEmpty()
+        return isAt(primary, place) && waitForSurvivor(shard, primary).isEmpty()
                 ? new Decision.TakeOver(place, primary.id())
                 : null;
     }
 
     /// Removes failed members whose place has another node now, or that cannot come back.
     private @Nullable Decision departed() {
-        for (ClusterNode node : ordered(sight.members().nodes())) {
-            if (seated.contains(node.id())
+        for (ClusterNode node : ordered(observation.members().nodes())) {
+            if (placed.contains(node.id())
                     || node.isUsable()
                     || !node.slots().isEmpty()
-                    || !sight.members().replicasOf(node.id()).isEmpty()) {
+                    || !observation.members().replicasOf(node.id()).isEmpty()) {
                 continue;
             }
             boolean mayComeBack =
                     layout.places().stream()
                             .filter(place -> isAt(node, place))
-                            .anyMatch(place -> sight.seats().get(place) instanceof Silent);
+                            .anyMatch(
+                                    place -> observation.nodes().get(place) instanceof Unreachable);
             if (!mayComeBack) {
                 return new Decision.Remove(node.id(), name(node));
             }
@@ -273,8 +278,8 @@ final class Rules {
     private @Nullable Decision slots() {
         var weights = new LinkedHashMap<NodeId, Double>();
         leaders.values().forEach(leader -> weights.put(leader.id(), 1.0));
-        String why = sight.movesCutOff() ? "the last time it was cut off" : null;
-        for (ClusterNode node : sight.members().primaries()) {
+        String why = observation.migrationInterrupted() ? "the last time it was cut off" : null;
+        for (ClusterNode node : observation.members().primaries()) {
             if (!weights.containsKey(node.id()) && (node.isUsable() || !node.slots().isEmpty())) {
                 weights.put(node.id(), 0.0);
                 why = node.slots().isEmpty() ? why : name(node) + " is not wanted any more";
@@ -293,7 +298,7 @@ final class Rules {
         if (why == null) {
             return null;
         }
-        return sight.agreed()
+        return observation.agreed()
                 ? new Decision.Rebalance(weights, why)
                 : new Decision.Wait("slots move when all nodes agree: " + why);
     }
@@ -301,12 +306,12 @@ final class Rules {
     /// Removes members that are at no wanted place. Replicas go first: if their primary left first, they would
     /// only be attached to another one.
     private @Nullable Decision surplusNodes() {
-        for (ClusterNode node : ordered(sight.members().nodes())) {
+        for (ClusterNode node : ordered(observation.members().nodes())) {
             boolean wanted =
-                    seated.contains(node.id())
+                    placed.contains(node.id())
                             || layout.places().stream().anyMatch(place -> isAt(node, place));
             if (!wanted && node.slots().isEmpty()) {
-                return sight.agreed()
+                return observation.agreed()
                         ? new Decision.Remove(node.id(), name(node))
                         : new Decision.Wait(name(node) + " leaves when all nodes agree");
             }
@@ -315,13 +320,13 @@ final class Rules {
     }
 
     private @Nullable Decision surplusShard() {
-        Optional<Platform.Surplus> surplus = sight.platform().surplus();
+        Optional<Platform.Surplus> surplus = observation.platform().surplus();
         if (surplus.isEmpty()) {
             return null;
         }
         // A member without a name could be one of its nodes.
         boolean empty =
-                sight.members().nodes().stream()
+                observation.members().nodes().stream()
                         .allMatch(node ->
                                 node.hostname() != null
                                         && !surplus.get().hosts().contains(node.hostname()));
@@ -331,9 +336,9 @@ final class Rules {
     /// Restarts one process at a time in the whole cluster, replicas first, and the next one only when the last is in sync again.
     private @Nullable Decision restarts() {
         for (HostPort place : layout.places()) {
-            switch (sight.seats().get(place)) {
+            switch (observation.nodes().get(place)) {
                 case Member(NodeId _, boolean inSync) when inSync -> {}
-                case Silent(String why) -> {
+                case Unreachable(String why) -> {
                     return new Decision.Wait(place + " does not answer: " + why);
                 }
                 case null, default -> {
@@ -341,15 +346,15 @@ final class Rules {
                 }
             }
         }
-        if (!sight.agreed()) {
+        if (!observation.agreed()) {
             return new Decision.Wait("not every node says that the cluster is ok");
         }
-        if (!sight.platform().unsettled().isEmpty()) {
-            return new Decision.Wait(sight.platform().unsettled());
+        if (!observation.platform().unsettled().isEmpty()) {
+            return new Decision.Wait(observation.platform().unsettled());
         }
         HostPort primary = null;
         for (HostPort place : layout.places()) {
-            if (sight.platform().outdated().contains(place)) {
+            if (observation.platform().outdated().contains(place)) {
                 if (!leads(place)) {
                     return new Decision.Restart(place);
                 }
@@ -365,7 +370,8 @@ final class Rules {
                 continue;
             }
             for (HostPort place : shard) {
-                if (!place.equals(primary) && sight.seats().get(place) instanceof Member member) {
+                if (!place.equals(primary)
+                        && observation.nodes().get(place) instanceof Member member) {
                     return new Decision.Promote(member.id(), primary + " has to be restarted");
                 }
             }
@@ -374,15 +380,15 @@ final class Rules {
     }
 
     private boolean leads(HostPort place) {
-        return sight.seats().get(place) instanceof Member member
+        return observation.nodes().get(place) instanceof Member member
                 && leaders.values().stream().anyMatch(leader -> leader.id().equals(member.id()));
     }
 
     private @Nullable ClusterNode leaderAmong(List<HostPort> places) {
         ClusterNode best = null;
         for (HostPort place : places) {
-            if (sight.seats().get(place) instanceof Member member) {
-                ClusterNode node = sight.members().node(member.id()).orElse(null);
+            if (observation.nodes().get(place) instanceof Member member) {
+                ClusterNode node = observation.members().node(member.id()).orElse(null);
                 if (node != null
                         && node.isUsablePrimary()
                         && (best == null || node.slots().count() > best.slots().count())) {
@@ -395,16 +401,16 @@ final class Rules {
 
     /// {@return the failed member that owns slots and was at one of the shard's places}
     private Optional<ClusterNode> lostOwner(int shard) {
-        return sight.members().primaries().stream()
-                .filter(node -> !node.slots().isEmpty() && !seated.contains(node.id()))
+        return observation.members().primaries().stream()
+                .filter(node -> !node.slots().isEmpty() && !placed.contains(node.id()))
                 .filter(node ->
                         layout.shards().get(shard).stream().anyMatch(place -> isAt(node, place)))
                 .findFirst();
     }
 
     private List<ClusterNode> predecessors(HostPort place) {
-        return sight.members().nodes().stream()
-                .filter(node -> !seated.contains(node.id()) && isAt(node, place))
+        return observation.members().nodes().stream()
+                .filter(node -> !placed.contains(node.id()) && isAt(node, place))
                 .toList();
     }
 
@@ -425,7 +431,7 @@ final class Rules {
 
     private String firstSilent(int shard) {
         for (HostPort place : layout.shards().get(shard)) {
-            if (sight.seats().get(place) instanceof Silent(String why)) {
+            if (observation.nodes().get(place) instanceof Unreachable(String why)) {
                 return ": " + place + " does not answer: " + why;
             }
         }

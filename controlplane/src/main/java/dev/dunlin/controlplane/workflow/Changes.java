@@ -34,10 +34,10 @@ public final class Changes {
 
     private final NodeClient client;
     private final KnownNodes known;
-    private final PlanBook plans;
+    private final PlanCache plans;
     private final WorkflowRunner runner;
 
-    public Changes(NodeClient client, KnownNodes known, PlanBook plans, WorkflowRunner runner) {
+    public Changes(NodeClient client, KnownNodes known, PlanCache plans, WorkflowRunner runner) {
         this.client = client;
         this.known = known;
         this.plans = plans;
@@ -198,10 +198,9 @@ public final class Changes {
         }
         var amount =
                 slots.isEmpty()
-                        ? new MigrateSlots.Amount.Count(count)
-                        : new MigrateSlots.Amount.Exactly(slots);
-        return checked(
-                MigrateSlots.plan(topology, from, require(topology, target), amount), snapshot);
+                        ? new Reshard.Amount.Count(count)
+                        : new Reshard.Amount.Exactly(slots);
+        return checked(Reshard.plan(topology, from, require(topology, target), amount), snapshot);
     }
 
     public Plan failover(String name, boolean force) throws Refused {
@@ -341,7 +340,7 @@ public final class Changes {
 
     private long countKeys(Plan plan, Topology topology) throws Refused {
         long keys = 0;
-        for (Step.MoveSlots move : plan.moves()) {
+        for (Step.MigrateSlots move : plan.moves()) {
             var source = topology.node(move.source().primary());
             if (source.isPresent() && source.get().address() != null) {
                 try {

@@ -60,10 +60,10 @@ public record Plan(
     }
 
     /// {@return the steps that move slots}
-    public List<Step.MoveSlots> moves() {
+    public List<Step.MigrateSlots> moves() {
         return steps.stream()
-                .filter(Step.MoveSlots.class::isInstance)
-                .map(Step.MoveSlots.class::cast)
+                .filter(Step.MigrateSlots.class::isInstance)
+                .map(Step.MigrateSlots.class::cast)
                 .toList();
     }
 

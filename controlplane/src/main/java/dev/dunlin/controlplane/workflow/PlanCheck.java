@@ -117,7 +117,7 @@ final class PlanCheck {
     }
 
     /// Leaves out the steps that only close the marks of slots that have arrived.
-    private List<Step.MoveSlots> movesTo(NodeId id) {
+    private List<Step.MigrateSlots> movesTo(NodeId id) {
         return plan.moves().stream()
                 .filter(move -> move.target().primary().equals(id))
                 .filter(move ->
@@ -131,7 +131,7 @@ final class PlanCheck {
     /// {@return all that the sources have, which is known without sampling keys}
     private long incomingBytesMax(NodeId id) throws NodeException {
         long bytes = 0;
-        for (Step.MoveSlots move : movesTo(id)) {
+        for (Step.MigrateSlots move : movesTo(id)) {
             bytes += NodeMemory.of(info(address(move.source().primary()))).usedBytes();
         }
         return bytes;
@@ -143,7 +143,7 @@ final class PlanCheck {
             return known;
         }
         long bytes = 0;
-        for (Step.MoveSlots move : movesTo(id)) {
+        for (Step.MigrateSlots move : movesTo(id)) {
             bytes +=
                     MigrationTarget.measure(client, address(move.source().primary()), move.slots());
         }

@@ -2,7 +2,7 @@
 package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.controlplane.planner.SlotMove;
+import dev.dunlin.controlplane.planner.PlannedMigration;
 import dev.dunlin.controlplane.planner.SlotPlanner;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Topology;
@@ -38,7 +38,7 @@ final class RebalanceSlots {
     }
 
     /// All primaries with slots take part, and those without only if they are up and `skipEmpty` is false.
-    static List<SlotMove> moves(
+    static List<PlannedMigration> moves(
             Topology topology, Map<NodeId, Double> weights, double threshold, boolean skipEmpty)
             throws Refused {
         var shards =

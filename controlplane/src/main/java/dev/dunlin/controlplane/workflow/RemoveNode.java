@@ -3,7 +3,7 @@ package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
-import dev.dunlin.controlplane.planner.SlotMove;
+import dev.dunlin.controlplane.planner.PlannedMigration;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Topology;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ final class RemoveNode {
     static Plan plan(Topology topology, ClusterNode node, boolean answers) throws Refused {
         var steps = new ArrayList<Step>();
         var warnings = new ArrayList<String>();
-        List<SlotMove> moves = List.of();
+        List<PlannedMigration> moves = List.of();
         if (!node.slots().isEmpty()) {
             if (!answers) {
                 throw new Refused(
@@ -87,7 +87,8 @@ final class RemoveNode {
                 .noneMatch(other -> !other.id().equals(node.id()) && other.isUsable());
     }
 
-    private static List<SlotMove> drain(Topology topology, ClusterNode node) throws Refused {
+    private static List<PlannedMigration> drain(Topology topology, ClusterNode node)
+            throws Refused {
         long takers =
                 topology.primaries().stream()
                         .filter(other -> !other.id().equals(node.id()))

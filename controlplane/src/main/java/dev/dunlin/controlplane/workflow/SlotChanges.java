@@ -2,8 +2,8 @@
 package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.controlplane.planner.PlannedMigration;
 import dev.dunlin.controlplane.planner.ShardSlots;
-import dev.dunlin.controlplane.planner.SlotMove;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.topology.Topology;
@@ -25,11 +25,11 @@ final class SlotChanges {
                 .toList();
     }
 
-    static List<Step> steps(Topology topology, List<SlotMove> moves) {
+    static List<Step> steps(Topology topology, List<PlannedMigration> moves) {
         var steps = new ArrayList<Step>();
-        for (SlotMove move : moves) {
+        for (PlannedMigration move : moves) {
             steps.add(
-                    new Step.MoveSlots(
+                    new Step.MigrateSlots(
                             ShardRef.of(topology, move.source()),
                             name(topology, move.source()),
                             ShardRef.of(topology, move.target()),
@@ -39,9 +39,9 @@ final class SlotChanges {
         return steps;
     }
 
-    static List<Plan.ShardChange> table(Topology topology, List<SlotMove> moves) {
+    static List<Plan.ShardChange> table(Topology topology, List<PlannedMigration> moves) {
         var change = new HashMap<NodeId, Integer>();
-        for (SlotMove move : moves) {
+        for (PlannedMigration move : moves) {
             change.merge(move.source(), -move.slots().count(), Integer::sum);
             change.merge(move.target(), move.slots().count(), Integer::sum);
         }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves slots: as a whole where both ends know how (see [WholeSlots]), and all others key by key, in the order redis-cli uses, one at a
+/// Moves slots: as a whole where both ends know how (see [AtomicMigration]), and all others key by key, in the order redis-cli uses, one at a
 /// time:
 ///
 /// ```
@@ -45,13 +45,13 @@ final class SlotMigration {
     private static final Duration MIGRATE_TIMEOUT = Duration.ofSeconds(60);
 
     private final StepContext context;
-    private final Step.MoveSlots step;
+    private final Step.MigrateSlots step;
 
     private ClusterNode source;
     private ClusterNode target;
     private List<HostPort> others = List.of();
     private final BatchSize batch = new BatchSize();
-    private final SlotPace pace;
+    private final MigrationRateLimit rateLimit;
     private final TargetGuard guard;
 
     /// Null before the first look at the nodes.
@@ -66,12 +66,12 @@ final class SlotMigration {
     /// Which run of the source opened the slots, empty while not known. If it restarts between two commands, none of them fails.
     private String sourceRun = "";
 
-    SlotMigration(StepContext context, Step.MoveSlots step) {
+    SlotMigration(StepContext context, Step.MigrateSlots step) {
         this.context = context;
         this.step = step;
         this.source = placeholder(step.source().primary());
         this.target = placeholder(step.target().primary());
-        this.pace = new SlotPace(context);
+        this.rateLimit = new MigrationRateLimit(context);
         this.guard = new TargetGuard(context.client());
     }
 
@@ -99,11 +99,11 @@ final class SlotMigration {
                         context.meter()
                                 .keysExpected(
                                         context.client().countKeys(address(source), pending)));
-        slots = moveWhole(slots);
+        slots = migrateAtomically(slots);
         SlotSet left = slots.pending();
         for (int slot = left.next(0); slot >= 0; slot = left.next(slot + 1)) {
             context.stopIfCancelled();
-            moveSlot(slot, slots.unsettled.contains(slot));
+            migrateKeyByKey(slot, slots.unsettled.contains(slot));
         }
         requireNoEvictions();
     }
@@ -111,21 +111,26 @@ final class SlotMigration {
     /// Retries after failures that may pass. Key by key is the last resort, because a slot stays open if that is interrupted.
     ///
     /// @return what is left to be moved key by key
-    private Sorted moveWhole(Sorted first)
+    private Sorted migrateAtomically(Sorted first)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         var failures = new Failures();
         Sorted slots = first;
         boolean again = true;
         int interruptions = 0;
         while (again && !slots.closed.isEmpty() && source.address() != null) {
-            var whole =
-                    new WholeSlots(
-                            context, pace, source.address(), target.id(), targetShard(), guard);
+            var atomic =
+                    new AtomicMigration(
+                            context,
+                            rateLimit,
+                            source.address(),
+                            target.id(),
+                            targetShard(),
+                            guard);
             try {
-                whole.move(slots.closed);
+                atomic.migrate(slots.closed);
                 again = false;
             } catch (NodeException e) {
-                if (!whole.arrived().isEmpty()) {
+                if (!atomic.arrived().isEmpty()) {
                     failures.progressed();
                     interruptions = 0;
                 }
@@ -137,13 +142,13 @@ final class SlotMigration {
                                 || (e.isTransient()
                                         && interruptions < context.retry().interruptionsMax());
                 if (again) {
-                    failures.failed(e, slots.closed.minus(whole.arrived()).next(0));
+                    failures.failed(e, slots.closed.minus(atomic.arrived()).next(0));
                 } else {
                     LOG.info("slots are moved key by key reason=\"{}\"", e.text());
                 }
             }
-            SlotSet counted = slots.done.union(whole.arrived());
-            if (whole.arrived().equals(slots.pending())) {
+            SlotSet counted = slots.done.union(atomic.arrived());
+            if (atomic.arrived().equals(slots.pending())) {
                 return new Sorted(counted, SlotSet.EMPTY, SlotSet.EMPTY, SlotSet.EMPTY);
             }
             // More may have arrived than is known, and either end may have changed.
@@ -197,7 +202,7 @@ final class SlotMigration {
 
     private Sorted sort() throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         var sorted = new ArrayList<Sorted>();
-        retrying(step.slots().next(0), () -> sorted.add(sorted(look(step.slots()))));
+        retrying(step.slots().next(0), () -> sorted.add(sorted(refresh(step.slots()))));
         return sorted.getFirst();
     }
 
@@ -284,18 +289,18 @@ final class SlotMigration {
         }
     }
 
-    private void moveSlot(int slot, boolean unsettled)
+    private void migrateKeyByKey(int slot, boolean unsettled)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         var failures = new Failures();
         long startNs = context.pacer().nowNs();
         var moved = new Moved();
-        boolean lookFirst = unsettled;
+        boolean refreshFirst = unsettled;
         boolean opened = false;
-        pace.await(1);
+        rateLimit.await(1);
         while (true) {
             try {
-                if (lookFirst) {
-                    Topology topology = look(SlotSet.of(slot));
+                if (refreshFirst) {
+                    Topology topology = refresh(SlotSet.of(slot));
                     switch (need(topology, slot)) {
                         case NOTHING -> {
                             finished(moved, startNs);
@@ -319,13 +324,13 @@ final class SlotMigration {
                     opened = true;
                 }
                 open(slot);
-                moveKeys(slot, moved, failures);
+                migrateKeys(slot, moved, failures);
                 settle(slot, moved, failures);
                 finished(moved, startNs);
                 return;
             } catch (NodeException e) {
                 failures.failed(e, slot);
-                lookFirst = true;
+                refreshFirst = true;
             }
         }
     }
@@ -349,15 +354,15 @@ final class SlotMigration {
         context.client().setSlot(address(source), slot, new SlotState.Migrating(target.id()));
     }
 
-    private void moveKeys(int slot, Moved moved, Failures failures)
+    private void migrateKeys(int slot, Moved moved, Failures failures)
             throws NodeException, Failure.StepFailed {
         // The slot is open, so no client can create a key in yet another database.
         for (int database : context.client().databases(address(source))) {
-            moveKeys(slot, database, moved, failures);
+            migrateKeys(slot, database, moved, failures);
         }
     }
 
-    private void moveKeys(int slot, int database, Moved moved, Failures failures)
+    private void migrateKeys(int slot, int database, Moved moved, Failures failures)
             throws NodeException, Failure.StepFailed {
         while (true) {
             int keysMax = batch.keys();
@@ -466,7 +471,7 @@ final class SlotMigration {
                     throw e;
                 }
                 // A script wrote to the slot after its last key had left.
-                moveKeys(slot, moved, failures);
+                migrateKeys(slot, moved, failures);
             }
         }
         for (NodeException e : context.client().setSlotEverywhere(others, slot, owned)) {
@@ -487,7 +492,7 @@ final class SlotMigration {
     /// Looks at all nodes again, to find the leaders of both shards and all other primaries.
     ///
     /// Both ends have to answer, because only they know which slots they have open.
-    private Topology look(SlotSet slots) throws NodeException, Failure.StepFailed {
+    private Topology refresh(SlotSet slots) throws NodeException, Failure.StepFailed {
         ClusterSnapshot snapshot = context.snapshot();
         Topology topology = snapshot.topology();
         ClusterNode newTarget = leader(topology, step.target(), step.targetName());

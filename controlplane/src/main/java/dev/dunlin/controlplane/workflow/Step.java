@@ -19,7 +19,7 @@ import java.util.List;
     @JsonSubTypes.Type(value = Step.AttachReplica.class, name = "attachReplica"),
     @JsonSubTypes.Type(value = Step.AwaitReplicas.class, name = "awaitReplicas"),
     @JsonSubTypes.Type(value = Step.AwaitAgreement.class, name = "awaitAgreement"),
-    @JsonSubTypes.Type(value = Step.MoveSlots.class, name = "moveSlots"),
+    @JsonSubTypes.Type(value = Step.MigrateSlots.class, name = "moveSlots"),
     @JsonSubTypes.Type(value = Step.DropOldKeys.class, name = "dropOldKeys"),
     @JsonSubTypes.Type(value = Step.AwaitClients.class, name = "awaitClients"),
     @JsonSubTypes.Type(value = Step.ForgetNode.class, name = "forgetNode"),
@@ -97,7 +97,7 @@ public sealed interface Step {
     /// Moves slots with their keys while clients go on.
     ///
     /// @param targetName the target's address, for people
-    record MoveSlots(
+    record MigrateSlots(
             ShardRef source, String sourceName, ShardRef target, String targetName, SlotSet slots)
             implements Step {
         @Override

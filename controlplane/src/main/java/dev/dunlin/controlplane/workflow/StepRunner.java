@@ -32,7 +32,7 @@ final class StepRunner {
     private static final long CLIENTS_QUIET_NS = 10_000_000_000L;
 
     /// The longest time to wait for clients, because some never look at the cluster again.
-    private static final long CLIENTS_PATIENCE_NS = 25_000_000_000L;
+    private static final long CLIENTS_TIMEOUT_NS = 25_000_000_000L;
 
     private static final int DROPPED_KEYS_MAX = 100;
 
@@ -47,7 +47,7 @@ final class StepRunner {
             case Step.AttachReplica attach -> attachReplica(context, attach);
             case Step.AwaitReplicas await -> awaitReplicas(context, await);
             case Step.AwaitAgreement await -> awaitAgreement(context, await);
-            case Step.MoveSlots move -> new SlotMigration(context, move).run();
+            case Step.MigrateSlots move -> new SlotMigration(context, move).run();
             case Step.DropOldKeys drop -> dropOldKeys(context, drop);
             case Step.AwaitClients await -> awaitClients(context, await);
             case Step.ForgetNode forget -> forgetNode(context, forget);
@@ -275,7 +275,7 @@ final class StepRunner {
                     if (nowNs - changedNs[0] >= CLIENTS_QUIET_NS) {
                         return null;
                     }
-                    if (nowNs - beganNs >= CLIENTS_PATIENCE_NS) {
+                    if (nowNs - beganNs >= CLIENTS_TIMEOUT_NS) {
                         LOG.warn(
                                 "node leaves while clients still ask it node={} redirects={}",
                                 step.node().address(),

@@ -99,7 +99,7 @@ public final class WorkflowRunner implements AutoCloseable {
     private static int slotsIn(Plan plan, int steps) {
         int slots = 0;
         for (Step step : plan.steps().subList(0, steps)) {
-            if (step instanceof Step.MoveSlots move) {
+            if (step instanceof Step.MigrateSlots move) {
                 slots += move.slots().count();
             }
         }

@@ -57,12 +57,12 @@ class KubernetesPlatformTest {
 
     @Test
     void givenPodsAsWanted_whenLookedAt_thenThereIsNothingToDo() throws IOException {
-        Facts facts = platform.look(layout());
+        Facts facts = platform.observe(layout());
 
         assertThat(facts.outdated()).isEmpty();
         assertThat(facts.unsettled()).isEmpty();
         assertThat(facts.surplus()).isEmpty();
-        assertThat(facts.troubles()).isEmpty();
+        assertThat(facts.warnings()).isEmpty();
     }
 
     @Test
@@ -71,7 +71,7 @@ class KubernetesPlatformTest {
         pod(1, 0, "old", false);
         pod(2, 1, "old", true);
 
-        Facts facts = platform.look(layout());
+        Facts facts = platform.observe(layout());
 
         assertThat(facts.outdated()).containsExactly(place(1, 0));
         assertThat(facts.unsettled()).isEqualTo("orders-shard-2-1 is being restarted");
@@ -83,7 +83,7 @@ class KubernetesPlatformTest {
         set(1, "new", 1, 2);
         pod(1, 0, "old", false);
 
-        assertThat(platform.look(layout()).outdated()).isEmpty();
+        assertThat(platform.observe(layout()).outdated()).isEmpty();
     }
 
     @Test
@@ -91,8 +91,8 @@ class KubernetesPlatformTest {
         claim("data-orders-shard-0-0", "2Gi");
         claim("data-orders-shard-0-1", "1Gi");
 
-        platform.look(layout());
-        platform.look(layout());
+        platform.observe(layout());
+        platform.observe(layout());
 
         assertThat(api.changes)
                 .containsExactly("PATCH " + CORE + "persistentvolumeclaims/data-orders-shard-0-1");
@@ -113,7 +113,7 @@ class KubernetesPlatformTest {
     void givenAMissingStatefulSet_whenLookedAt_thenPeopleAreTold() throws IOException {
         api.objects.remove(SETS + "orders-shard-1");
 
-        assertThat(platform.look(layout()).troubles())
+        assertThat(platform.observe(layout()).warnings())
                 .singleElement()
                 .asString()
                 .contains("orders-shard-1", "helm upgrade");
@@ -125,7 +125,7 @@ class KubernetesPlatformTest {
         set(3, "new", 2, 2);
         set(4, "new", 2, 2);
 
-        var surplus = platform.look(layout()).surplus().orElseThrow();
+        var surplus = platform.observe(layout()).surplus().orElseThrow();
 
         assertThat(surplus.shard()).isEqualTo(4);
         assertThat(surplus.hosts())
@@ -159,7 +159,7 @@ class KubernetesPlatformTest {
     }
 
     private void drop() throws IOException {
-        platform.drop(platform.look(layout()).surplus().orElseThrow());
+        platform.drop(platform.observe(layout()).surplus().orElseThrow());
     }
 
     @Test
@@ -195,7 +195,7 @@ class KubernetesPlatformTest {
     void givenANotice_whenTold_thenItIsAnEventOfTheControlPlane() throws IOException {
         object(SETS + "orders-control", "apps/v1", "StatefulSet", "orders-control", "", "");
 
-        platform.tell(new Notice(true, "Waiting", "shard 1 is down"));
+        platform.report(new Notice(true, "Waiting", "shard 1 is down"));
 
         assertThat(api.changes).containsExactly("POST " + CORE + "events");
         assertThat(api.bodies.getFirst())

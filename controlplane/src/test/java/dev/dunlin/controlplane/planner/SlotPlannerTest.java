@@ -174,10 +174,10 @@ class SlotPlannerTest {
 
     /// Carries moves out, checking that each slot is where the move says.
     private static Map<NodeId, SlotSet> apply(
-            long seed, List<ShardSlots> shards, List<SlotMove> moves) {
+            long seed, List<ShardSlots> shards, List<PlannedMigration> moves) {
         var owned = new HashMap<NodeId, SlotSet>();
         shards.forEach(shard -> owned.put(shard.primary(), shard.slots()));
-        for (SlotMove move : moves) {
+        for (PlannedMigration move : moves) {
             assertThat(move.slots().isEmpty()).as("seed %d: empty move", seed).isFalse();
             assertThat(of(owned, move.source()).containsAll(move.slots()))
                     .as("seed %d: %s owns what it gives", seed, move.source())

@@ -212,7 +212,7 @@ class ReconcilerTest {
         Optional<Surplus> surplus = Optional.empty();
 
         @Override
-        public Facts look(Layout layout) {
+        public Facts observe(Layout layout) {
             return new Facts(outdated, "", surplus, List.of());
         }
 
@@ -232,7 +232,7 @@ class ReconcilerTest {
         }
 
         @Override
-        public void tell(Notice notice) {}
+        public void report(Notice notice) {}
 
         @Override
         public void close() {}
@@ -263,7 +263,7 @@ class ReconcilerTest {
             for (int turn = 0; turn < TURNS_MAX && !kept.crashed(); turn++) {
                 kept.turn();
                 said.add(kept.reconciler.status());
-                if (kept.reconciler.status().equals(new Decision.Rest().text())) {
+                if (kept.reconciler.status().equals(new Decision.Converged().text())) {
                     return;
                 }
             }

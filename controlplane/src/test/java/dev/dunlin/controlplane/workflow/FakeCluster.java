@@ -40,7 +40,7 @@ public final class FakeCluster {
     final TreeSet<Integer> sentTooEarly = new TreeSet<>();
 
     /// Whether the nodes know CLUSTER MIGRATESLOTS.
-    boolean movesWholeSlots;
+    boolean migratesAtomically;
 
     private int writes;
 
@@ -114,7 +114,7 @@ public final class FakeCluster {
         final TreeMap<Integer, NodeId> importing = new TreeMap<>();
 
         /// Moves of whole slots away from this node, the latest first.
-        final List<NodeClient.Transfer> transfers = new ArrayList<>();
+        final List<NodeClient.MigrationStatus> slotMigrations = new ArrayList<>();
 
         Node(NodeId id, HostPort address) {
             this.id = id;
@@ -315,18 +315,18 @@ public final class FakeCluster {
 
     /// A running move of whole slots either arrives now, or fails because one of its ends has changed.
     void completeTransfer(Node source) {
-        for (int i = 0; i < source.transfers.size(); i++) {
-            var transfer = source.transfers.get(i);
-            if (transfer.state() == NodeClient.Transfer.State.RUNNING) {
+        for (int i = 0; i < source.slotMigrations.size(); i++) {
+            var transfer = source.slotMigrations.get(i);
+            if (transfer.state() == NodeClient.MigrationStatus.State.RUNNING) {
                 Node target = byId(transfer.target());
                 SlotSet slots = transfer.slots();
                 if (!target.importRefusal.isEmpty() && target.importRefusalsLeft-- > 0) {
-                    source.transfers.set(
+                    source.slotMigrations.set(
                             i,
-                            new NodeClient.Transfer(
+                            new NodeClient.MigrationStatus(
                                     slots,
                                     target.id,
-                                    NodeClient.Transfer.State.FAILED,
+                                    NodeClient.MigrationStatus.State.FAILED,
                                     target.importRefusal));
                     continue;
                 }
@@ -345,16 +345,18 @@ public final class FakeCluster {
                     target.slots = target.slots.union(slots);
                     target.epoch = greatestEpoch() + 1;
                 }
-                source.transfers.set(i, ended(transfer, arrives));
+                source.slotMigrations.set(i, ended(transfer, arrives));
             }
         }
     }
 
-    static NodeClient.Transfer ended(NodeClient.Transfer transfer, boolean arrived) {
-        return new NodeClient.Transfer(
+    static NodeClient.MigrationStatus ended(NodeClient.MigrationStatus transfer, boolean arrived) {
+        return new NodeClient.MigrationStatus(
                 transfer.slots(),
                 transfer.target(),
-                arrived ? NodeClient.Transfer.State.ARRIVED : NodeClient.Transfer.State.FAILED,
+                arrived
+                        ? NodeClient.MigrationStatus.State.ARRIVED
+                        : NodeClient.MigrationStatus.State.FAILED,
                 "");
     }
 

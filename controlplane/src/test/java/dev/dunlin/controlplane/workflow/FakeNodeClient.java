@@ -337,7 +337,7 @@ public final class FakeNodeClient implements NodeClient {
     }
 
     private void requireWholeSlots(FakeCluster.Node node, String command) throws NodeException {
-        if (!cluster.movesWholeSlots) {
+        if (!cluster.migratesAtomically) {
             throw error(node, "ERR unknown subcommand '" + command + "'. Try CLUSTER HELP.");
         }
     }
@@ -358,32 +358,32 @@ public final class FakeNodeClient implements NodeClient {
                         throw error(node, "ERR I am already migrating slot " + slots.next(0) + ".");
                     }
                     requireKnown(node, target);
-                    node.transfers.addFirst(
-                            new Transfer(slots, target, Transfer.State.RUNNING, ""));
+                    node.slotMigrations.addFirst(
+                            new MigrationStatus(slots, target, MigrationStatus.State.RUNNING, ""));
                     return true;
                 });
     }
 
     private static boolean isMoving(FakeCluster.Node node) {
-        return node.transfers.stream()
-                .anyMatch(transfer -> transfer.state() == Transfer.State.RUNNING);
+        return node.slotMigrations.stream()
+                .anyMatch(transfer -> transfer.state() == MigrationStatus.State.RUNNING);
     }
 
     /// A move is still running when somebody asks for the first time.
     @Override
-    public List<Transfer> transfers(HostPort address) throws NodeException {
+    public List<MigrationStatus> slotMigrations(HostPort address) throws NodeException {
         return call(
                 address,
                 node -> {
                     requireWholeSlots(node, "GETSLOTMIGRATIONS");
-                    List<Transfer> now = List.copyOf(node.transfers);
+                    List<MigrationStatus> now = List.copyOf(node.slotMigrations);
                     cluster.completeTransfer(node);
                     return now;
                 });
     }
 
     @Override
-    public void cancelTransfers(HostPort address) throws NodeException {
+    public void cancelSlotMigrations(HostPort address) throws NodeException {
         call(
                 address,
                 node -> {
@@ -391,8 +391,8 @@ public final class FakeNodeClient implements NodeClient {
                     if (!isMoving(node)) {
                         throw error(node, "ERR No migrations ongoing");
                     }
-                    node.transfers.replaceAll(each ->
-                            each.state() == Transfer.State.RUNNING
+                    node.slotMigrations.replaceAll(each ->
+                            each.state() == MigrationStatus.State.RUNNING
                                     ? FakeCluster.ended(each, false)
                                     : each);
                     return true;

@@ -63,7 +63,7 @@ public final class Harness implements AutoCloseable {
                                 Thread.ofVirtual()
                                         .uncaughtExceptionHandler((_, _) -> crashed.countDown())
                                         .unstarted(task));
-        changes = new Changes(client, known, new PlanBook(), runner);
+        changes = new Changes(client, known, new PlanCache(), runner);
     }
 
     /// {@return the workflow once it has ended, or as it was when the control plane crashed}

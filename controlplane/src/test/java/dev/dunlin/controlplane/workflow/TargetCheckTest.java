@@ -130,7 +130,7 @@ class TargetCheckTest {
     @ValueSource(booleans = {false, true})
     void givenALimitLoweredAfterPlanning_whenStarted_thenNoKeyMoves(boolean whole)
             throws Exception {
-        cluster.movesWholeSlots = whole;
+        cluster.migratesAtomically = whole;
         Plan plan = reshard();
         target.maxMemory = 500_000;
 
@@ -149,9 +149,9 @@ class TargetCheckTest {
         "Target node replied with error: -OOM command not allowed, NO_ROOM",
         "Target node replied with error: -ERR Replicas of the target node do not keep up, REPLICA_NOT_IN_SYNC"
     })
-    void givenATargetThatRefusesWholeSlots_whenMoved_thenTheyAreNotMovedKeyByKey(
+    void givenATargetThatRefusesAnAtomicMigration_whenMigrated_thenSlotsAreNotMigratedKeyByKey(
             String refusal, String code) throws Exception {
-        cluster.movesWholeSlots = true;
+        cluster.migratesAtomically = true;
         target.importRefusal = refusal;
 
         Failure failure = failureOf(reshard());
@@ -173,7 +173,7 @@ class TargetCheckTest {
     })
     void givenAtomicMigrationsThatFail_whenMoved_thenKeyByKeyIsUsedOnlyIfARetryCannotHelp(
             String reason, int failures, boolean keyByKey) throws Exception {
-        cluster.movesWholeSlots = true;
+        cluster.migratesAtomically = true;
         target.importRefusal = reason;
         target.importRefusalsLeft = failures;
 

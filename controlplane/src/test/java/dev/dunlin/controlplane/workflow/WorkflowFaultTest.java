@@ -55,7 +55,7 @@ class WorkflowFaultTest {
             if (this != CREATE) {
                 form(cluster);
             }
-            cluster.movesWholeSlots = this == MIGRATE_WHOLE;
+            cluster.migratesAtomically = this == MIGRATE_WHOLE;
             if (this == DROP_OLD_KEYS) {
                 loadOldKeys(cluster);
             }

@@ -5,4 +5,4 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 
 /// Slots that go from one shard to another.
-public record SlotMove(NodeId source, NodeId target, SlotSet slots) {}
+public record PlannedMigration(NodeId source, NodeId target, SlotSet slots) {}

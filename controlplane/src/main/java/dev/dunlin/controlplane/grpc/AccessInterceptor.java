@@ -27,18 +27,18 @@ import org.jspecify.annotations.Nullable;
 /// Lets a call through only if its caller has the role for it. That is decided from the headers, before the request is read.
 ///
 /// Thread: any.
-public final class Gate implements ServerInterceptor {
+public final class AccessInterceptor implements ServerInterceptor {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final String BEARER = "Bearer ";
-    private static final Context.Key<Visit> VISIT = Context.key("visit");
+    private static final Context.Key<CallInfo> CALL_INFO = Context.key("visit");
 
     private final AccessRules rules;
     private final Consumer<SocketAddress> admitted;
     private final Audit audit = new Audit();
 
     /// `admitted` is told the address of each caller who has a role.
-    public Gate(AccessRules rules, Consumer<SocketAddress> admitted) {
+    public AccessInterceptor(AccessRules rules, Consumer<SocketAddress> admitted) {
         this.admitted = admitted;
         this.rules = rules;
     }
@@ -59,15 +59,15 @@ public final class Gate implements ServerInterceptor {
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Role needed = NeededRoles.toCall(call.getMethodDescriptor().getFullMethodName());
         String token = token(headers);
-        Visit visit;
+        CallInfo info;
         try {
-            visit = admit(call, token, needed);
+            info = admit(call, token, needed);
         } catch (StatusRuntimeException e) {
             call.close(e.getStatus(), e.getTrailers());
             return new ServerCall.Listener<>() {};
         }
         SocketAddress peer = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-        if (peer != null && visit.caller().role() != Role.NONE) {
+        if (peer != null && info.caller().role() != Role.NONE) {
             admitted.accept(peer);
         }
         var watched =
@@ -76,21 +76,21 @@ public final class Gate implements ServerInterceptor {
                     public void sendMessage(R reply) {
                         if (getMethodDescriptor().getType() == MethodType.SERVER_STREAMING) {
                             // A watch must not outlive its token.
-                            Visit _ = admit(call, token, needed);
+                            CallInfo _ = admit(call, token, needed);
                         }
                         if (needed.includes(Role.OPERATOR)) {
-                            audit.ordered(visit, reply);
+                            audit.ordered(info, reply);
                         }
                         super.sendMessage(reply);
                     }
                 };
         return Contexts.interceptCall(
-                Context.current().withValue(VISIT, visit), watched, headers, next);
+                Context.current().withValue(CALL_INFO, info), watched, headers, next);
     }
 
     /// Throws the refusal unless the caller of the current call may steer workflows of this kind.
     void requireRoleFor(Plan.Kind kind) {
-        require(VISIT.get(), NeededRoles.toSteer(kind));
+        require(CALL_INFO.get(), NeededRoles.toSteer(kind));
     }
 
     private static @Nullable String token(Metadata headers) {
@@ -100,21 +100,22 @@ public final class Gate implements ServerInterceptor {
                 : null;
     }
 
-    private Visit admit(ServerCall<?, ?> call, @Nullable String token, Role needed) {
-        boolean loopback = Visit.address(call).filter(InetAddress::isLoopbackAddress).isPresent();
-        var visit = Visit.of(call, rules.caller(token, loopback));
-        if (visit.caller().role() == Role.NONE && needed != Role.NONE) {
-            audit.denied(visit, needed);
+    private CallInfo admit(ServerCall<?, ?> call, @Nullable String token, Role needed) {
+        boolean loopback =
+                CallInfo.address(call).filter(InetAddress::isLoopbackAddress).isPresent();
+        var info = CallInfo.of(call, rules.caller(token, loopback));
+        if (info.caller().role() == Role.NONE && needed != Role.NONE) {
+            audit.denied(info, needed);
             throw Replies.denial(Status.UNAUTHENTICATED, whyUnknown(token), advice(needed));
         }
-        require(visit, needed);
-        return visit;
+        require(info, needed);
+        return info;
     }
 
-    private void require(Visit visit, Role needed) {
-        Caller caller = visit.caller();
+    private void require(CallInfo info, Role needed) {
+        Caller caller = info.caller();
         if (!caller.role().includes(needed)) {
-            audit.denied(visit, needed);
+            audit.denied(info, needed);
             throw Replies.denial(
                     Status.PERMISSION_DENIED,
                     "this needs the role %s, but %s has the role %s"

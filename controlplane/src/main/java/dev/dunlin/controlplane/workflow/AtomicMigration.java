@@ -3,7 +3,7 @@ package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.controlplane.nodeclient.NodeClient.Transfer;
+import dev.dunlin.controlplane.nodeclient.NodeClient.MigrationStatus;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
 import dev.dunlin.controlplane.topology.HostPort;
@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /// It stops at the first failure. [SlotMigration] then retries, or moves the rest key by key.
 ///
 /// Thread: that of the workflow.
-final class WholeSlots {
-    private static final Logger LOG = LoggerFactory.getLogger(WholeSlots.class);
+final class AtomicMigration {
+    private static final Logger LOG = LoggerFactory.getLogger(AtomicMigration.class);
 
     private static final int SLOTS_START = 16;
     private static final int SLOTS_MAX = 1024;
@@ -31,7 +31,7 @@ final class WholeSlots {
     private static final long POLL_MS_MAX = 200;
 
     private final StepContext context;
-    private final SlotPace pace;
+    private final MigrationRateLimit rateLimit;
     private final HostPort source;
     private final NodeId target;
     private final MigrationTarget shard;
@@ -42,15 +42,15 @@ final class WholeSlots {
     /// Whether the source may be moving slots now.
     private boolean ordered;
 
-    WholeSlots(
+    AtomicMigration(
             StepContext context,
-            SlotPace pace,
+            MigrationRateLimit rateLimit,
             HostPort source,
             NodeId target,
             MigrationTarget shard,
             TargetGuard guard) {
         this.context = context;
-        this.pace = pace;
+        this.rateLimit = rateLimit;
         this.source = source;
         this.target = target;
         this.shard = shard;
@@ -63,16 +63,16 @@ final class WholeSlots {
     }
 
     /// Moves the slots, in groups. After a failure it cancels the migration that may still be running.
-    void move(SlotSet slots) throws NodeException, Failure.StepCancelled, InterruptedException {
+    void migrate(SlotSet slots) throws NodeException, Failure.StepCancelled, InterruptedException {
         try {
             awaitEarlier(slots);
             SlotSet left = slots;
             while (!left.isEmpty()) {
                 context.stopIfCancelled();
-                SlotSet next = first(left, pace.together(slotsAtOnce));
-                pace.await(next.count());
+                SlotSet next = first(left, rateLimit.together(slotsAtOnce));
+                rateLimit.await(next.count());
                 guard.beforeSlots(shard, source, next);
-                moveTogether(next);
+                migrateGroup(next);
                 arrived = arrived.union(next);
                 left = left.minus(next);
             }
@@ -86,7 +86,7 @@ final class WholeSlots {
 
     private void endWhatIsRunning() {
         try {
-            context.client().cancelTransfers(source);
+            context.client().cancelSlotMigrations(source);
         } catch (NodeException e) {
             // Nothing is running, or it will end by itself.
             LOG.debug("no move of slots ended reason=\"{}\"", e.text());
@@ -106,20 +106,20 @@ final class WholeSlots {
     /// Waits for moves that a control plane has begun before it died.
     private void awaitEarlier(SlotSet slots)
             throws NodeException, Failure.StepCancelled, InterruptedException {
-        while (context.client().transfers(source).stream()
+        while (context.client().slotMigrations(source).stream()
                 .anyMatch(earlier ->
-                        earlier.state() == Transfer.State.RUNNING
+                        earlier.state() == MigrationStatus.State.RUNNING
                                 && earlier.slots().intersects(slots))) {
             context.meter().stalled("an earlier move of these slots is still running");
             context.pause(Duration.ofMillis(POLL_MS_MAX));
             if (context.isCancelled()) {
-                context.client().cancelTransfers(source);
+                context.client().cancelSlotMigrations(source);
             }
             context.stopIfCancelled();
         }
     }
 
-    private void moveTogether(SlotSet slots)
+    private void migrateGroup(SlotSet slots)
             throws NodeException, Failure.StepCancelled, InterruptedException {
         long keys = context.client().countKeys(source, slots);
         long startNs = context.pacer().nowNs();
@@ -127,12 +127,12 @@ final class WholeSlots {
         context.client().migrateSlots(source, slots, target);
         for (long pollMs = POLL_MS_MIN; ; pollMs = Math.min(POLL_MS_MAX, pollMs * 2)) {
             context.pause(Duration.ofMillis(pollMs));
-            Optional<Transfer> transfer = latest(source, slots);
-            if (transfer.isEmpty()) {
+            Optional<MigrationStatus> status = latest(source, slots);
+            if (status.isEmpty()) {
                 throw new NodeException(
                         source, Reason.UNREACHABLE, "it has restarted during the migration");
             }
-            switch (transfer.get().state()) {
+            switch (status.get().state()) {
                 case ARRIVED -> {
                     ordered = false;
                     count(slots.count(), keys, context.pacer().nowNs() - startNs);
@@ -143,21 +143,21 @@ final class WholeSlots {
                     LOG.warn(
                             "slots did not move as a whole slots=\"{}\" reason=\"{}\"",
                             slots,
-                            transfer.get().text());
+                            status.get().text());
                     ordered = false;
-                    throw failure(slots, transfer.get().text());
+                    throw failure(slots, status.get().text());
                 }
                 case RUNNING -> {
                     if (context.isCancelled()) {
-                        context.client().cancelTransfers(source);
+                        context.client().cancelSlotMigrations(source);
                     }
                 }
             }
         }
     }
 
-    private Optional<Transfer> latest(HostPort node, SlotSet slots) throws NodeException {
-        return context.client().transfers(node).stream()
+    private Optional<MigrationStatus> latest(HostPort node, SlotSet slots) throws NodeException {
+        return context.client().slotMigrations(node).stream()
                 .filter(each -> each.slots().equals(slots))
                 .filter(each -> each.target().equals(target))
                 .findFirst();

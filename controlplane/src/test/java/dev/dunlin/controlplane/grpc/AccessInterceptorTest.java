@@ -42,7 +42,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class GateTest {
+class AccessInterceptorTest {
     private static final Set<String> FOR_ADMINS = Set.of("Create", "Add", "Remove");
 
     @TempDir Path temp;
@@ -106,10 +106,11 @@ class GateTest {
     }
 
     @Test
-    void givenTooManyStrangers_whenMoreConnect_thenTheOldestGoesAndACallerStays() throws Exception {
+    void givenTooManyUnauthenticatedConnections_whenMoreConnect_thenTheOldestGoesAndACallerStays()
+            throws Exception {
         var options =
                 Options.parse(Map.of(), "--data-dir", temp.toString(), "--listen", "127.0.0.1:0");
-        var strangers = new ArrayList<Socket>();
+        var unauthenticated = new ArrayList<Socket>();
         try (var controlPlane = ControlPlane.listen(options, Optional.empty())) {
             var channel =
                     NettyChannelBuilder.forAddress("127.0.0.1", controlPlane.port())
@@ -118,20 +119,20 @@ class GateTest {
             try {
                 assertThat(call(channel, "dunlin.controlplane.v1.WorkflowService/List"))
                         .isEqualTo(Status.Code.OK);
-                for (int i = 0; i <= Lobby.STRANGERS_MAX; i++) {
-                    strangers.add(
+                for (int i = 0; i <= PendingConnections.UNAUTHENTICATED_MAX; i++) {
+                    unauthenticated.add(
                             new Socket(InetAddress.getLoopbackAddress(), controlPlane.port()));
-                    assertThat(strangers.getLast().getInputStream().read()).isNotNegative();
+                    assertThat(unauthenticated.getLast().getInputStream().read()).isNotNegative();
                 }
 
                 // Less than the time that a handshake may take.
-                strangers.getFirst().setSoTimeout(10_000);
-                assertThat(strangers.getFirst().getInputStream().readAllBytes()).isNotEmpty();
+                unauthenticated.getFirst().setSoTimeout(10_000);
+                assertThat(unauthenticated.getFirst().getInputStream().readAllBytes()).isNotEmpty();
                 assertThat(channel.getState(false)).isEqualTo(ConnectivityState.READY);
             } finally {
                 channel.shutdownNow();
-                for (Socket stranger : strangers) {
-                    stranger.close();
+                for (Socket unauthenticatedSocket : unauthenticated) {
+                    unauthenticatedSocket.close();
                 }
             }
         }
@@ -144,14 +145,15 @@ class GateTest {
                         .addMethod(descriptor("New/Call"), (_, _) -> new ServerCall.Listener<>() {})
                         .build();
 
-        assertThatThrownBy(() -> new Gate(AccessRules.OPEN, _ -> {}).guard(() -> service))
+        assertThatThrownBy(
+                        () -> new AccessInterceptor(AccessRules.OPEN, _ -> {}).guard(() -> service))
                 .hasMessage("New/Call has no role");
     }
 
     @Test
     void givenTheNodesPasswordButNoTokens_whenACallerIsNotOnLoopback_thenItIsRefused()
             throws Exception {
-        var gate = new Gate(AccessRules.of(null, null, false, true), _ -> {});
+        var gate = new AccessInterceptor(AccessRules.of(null, null, false, true), _ -> {});
         var server =
                 InProcessServerBuilder.forName("gate")
                         .addService(gate.guard(new CheckServiceGrpc.CheckServiceImplBase() {}))

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 /// Says when an import stops following its source.
 ///
 /// Thread: any.
-public final class Switch {
+public final class Cutover {
     private final @Nullable Duration quiet;
     private volatile boolean inSync;
     private volatile boolean requested;
 
     /// @param quiet how long the source must go without a write for the import to end by itself; null to wait for [#request]
-    public Switch(@Nullable Duration quiet) {
+    public Cutover(@Nullable Duration quiet) {
         this.quiet = quiet;
     }
 

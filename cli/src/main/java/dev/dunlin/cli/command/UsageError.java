@@ -13,8 +13,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /// What to say about a command line that cannot be understood.
-final class Mistake {
-    private Mistake() {}
+final class UsageError {
+    private UsageError() {}
 
     static String text(ParameterException mistake, String... args) {
         var line = mistake.getCommandLine();

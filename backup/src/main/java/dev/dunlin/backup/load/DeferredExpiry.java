@@ -9,10 +9,10 @@ import java.util.stream.IntStream;
 ///
 /// The target is a primary and runs by its own clock. It would delete a session whose first time has passed before it sees the command
 /// that extended it, and would let INCR bring back a counter that then never expires. So all times are moved some 1,100 years ahead, and
-/// [TimeRelease] moves them back at the end. Until then, only the DEL commands in the log make keys expire, as on a replica.
+/// [ExpiryRestorer] moves them back at the end. Until then, only the DEL commands in the log make keys expire, as on a replica.
 ///
 /// Thread: any.
-final class HeldTimes {
+final class DeferredExpiry {
     /// Small enough for the times of hash fields, which have 46 bits in Redis.
     static final long SHIFT_MS = 1L << 45;
 

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param method such as `NodeService/Add`
 /// @param certificate the subject of the caller's certificate, empty without one
-record Visit(String method, Caller caller, String address, String certificate) {
-    static Visit of(ServerCall<?, ?> call, Caller caller) {
-        return new Visit(
+record CallInfo(String method, Caller caller, String address, String certificate) {
+    static CallInfo of(ServerCall<?, ?> call, Caller caller) {
+        return new CallInfo(
                 shortName(call.getMethodDescriptor()),
                 caller,
                 address(call).map(InetAddress::getHostAddress).orElse("in-process"),

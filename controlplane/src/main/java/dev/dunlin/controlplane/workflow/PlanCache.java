@@ -8,7 +8,7 @@ import java.util.Optional;
 /// The plans proposed last. Making the same plan again costs nothing, so they need not outlive the process.
 ///
 /// Thread: any.
-public final class PlanBook {
+public final class PlanCache {
     private static final int PLANS_MAX = 64;
 
     private final Map<String, Plan> plans =

@@ -6,11 +6,11 @@ import java.time.Duration;
 /// Keeps the moves of a workflow within its limit of slots a second, which can change at any time.
 ///
 /// Thread: that of the workflow.
-final class SlotPace {
+final class MigrationRateLimit {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     /// How often a waiting move checks whether the limit was changed.
-    private static final long LIMIT_LOOK_NS = 200_000_000L;
+    private static final long LIMIT_POLL_NS = 200_000_000L;
 
     /// Slots that move together are at most this share of a second's.
     private static final int TOGETHER_SHARE = 4;
@@ -20,7 +20,7 @@ final class SlotPace {
     /// When the limit allows the next slots to move.
     private long nextNs;
 
-    SlotPace(StepContext context) {
+    MigrationRateLimit(StepContext context) {
         this.context = context;
         this.nextNs = context.pacer().nowNs();
     }
@@ -37,7 +37,7 @@ final class SlotPace {
         int limit = context.slotsPerSecondMax().getAsInt();
         while (limit > 0 && nextNs - nowNs > 0) {
             context.meter().stalled("limited to " + limit + " slots a second");
-            context.pause(Duration.ofNanos(Math.min(nextNs - nowNs, LIMIT_LOOK_NS)));
+            context.pause(Duration.ofNanos(Math.min(nextNs - nowNs, LIMIT_POLL_NS)));
             context.stopIfCancelled();
             nowNs = context.pacer().nowNs();
             limit = context.slotsPerSecondMax().getAsInt();

@@ -8,18 +8,18 @@ import java.util.Map;
 /// Everything that one look at the cluster has found, for [Rules] to decide on.
 ///
 /// @param members the nodes that the cluster knows; empty when there is no cluster yet
-/// @param seats what is at each place of the layout
+/// @param nodes what is at each place of the layout
 /// @param agreed whether every node that answers sees the same cluster, whole and serving
-/// @param movesCutOff whether the last move of slots for the layout did not finish
+/// @param migrationInterrupted whether the last move of slots for the layout did not finish
 /// @param platform what the platform says about the nodes' processes
-public record Sight(
+public record ClusterObservation(
         Topology members,
-        Map<HostPort, Seat> seats,
+        Map<HostPort, NodeObservation> nodes,
         boolean agreed,
-        boolean movesCutOff,
+        boolean migrationInterrupted,
         Platform.Facts platform) {
     /// Copies the map.
-    public Sight {
-        seats = Map.copyOf(seats);
+    public ClusterObservation {
+        nodes = Map.copyOf(nodes);
     }
 }

@@ -4,19 +4,19 @@ package dev.dunlin.controlplane.reconcile;
 import dev.dunlin.clusterbus.model.NodeId;
 
 /// What was found at a place of the [Layout].
-public sealed interface Seat {
+public sealed interface NodeObservation {
     /// No node answers there. It may come back with its data.
     ///
     /// @param why how the attempt to ask it failed
-    record Silent(String why) implements Seat {}
+    record Unreachable(String why) implements NodeObservation {}
 
     /// A node answers that the cluster does not know: a new one, one that lost its volume, or one that was removed.
     ///
     /// @param knownNodes how many nodes it knows, itself included
     /// @param keys how many keys it holds
     /// @param slots how many slots it believes it owns
-    record Stranger(NodeId id, boolean replica, int knownNodes, long keys, int slots)
-            implements Seat {
+    record UnknownNode(NodeId id, boolean replica, int knownNodes, long keys, int slots)
+            implements NodeObservation {
         /// {@return whether it can join as it is}
         boolean isBlank() {
             return !replica && knownNodes == 1 && keys == 0 && slots == 0;
@@ -26,5 +26,5 @@ public sealed interface Seat {
     /// A member of the cluster answers.
     ///
     /// @param inSync whether it is a primary, or has its primary's data and is connected to it
-    record Member(NodeId id, boolean inSync) implements Seat {}
+    record Member(NodeId id, boolean inSync) implements NodeObservation {}
 }

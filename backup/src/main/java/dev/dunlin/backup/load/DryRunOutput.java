@@ -8,13 +8,13 @@ import java.util.List;
 /// The output of a trial run. It writes nothing, and throws where it can tell that the target would refuse.
 ///
 /// Thread: that of its input.
-final class Survey implements Output {
+final class DryRunOutput implements Output {
     private final Target target;
     private final SlotSet.Builder slots = SlotSet.builder();
 
     private final List<Footprint> footprints;
 
-    Survey(Target target) {
+    DryRunOutput(Target target) {
         this.target = target;
         this.footprints = target.shards().stream().map(_ -> new Footprint()).toList();
     }

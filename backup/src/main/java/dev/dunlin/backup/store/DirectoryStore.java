@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.store;
 
+import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
-import dev.dunlin.backup.run.Trouble;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -23,7 +23,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Predicate;
 
 /// A store in a folder. Only the owner and the group may read its files, because they hold all data.
-public final class FolderStore implements Store {
+public final class DirectoryStore implements Store {
     private static final String UNFINISHED = ".part";
 
     /// Syncing along the way keeps gigabytes of dirty pages from stalling the nodes that share the disk.
@@ -31,7 +31,7 @@ public final class FolderStore implements Store {
 
     private final Path root;
 
-    public FolderStore(Path root) {
+    public DirectoryStore(Path root) {
         this.root = root.toAbsolutePath().normalize();
     }
 
@@ -105,8 +105,8 @@ public final class FolderStore implements Store {
                 } catch (InterruptedIOException e) {
                     throw e;
                 } catch (IOException e) {
-                    throw new Trouble(
-                            Trouble.Kind.FAILED,
+                    throw new BackupException(
+                            BackupException.Kind.FAILED,
                             "cannot write " + address(path) + ": " + e.getMessage(),
                             "make room there, or take another place");
                 }

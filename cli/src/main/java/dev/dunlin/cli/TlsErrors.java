@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Recognises the failures of a connection that come from TLS, or from its absence.
-final class TlsTrouble {
-    private TlsTrouble() {}
+final class TlsErrors {
+    private TlsErrors() {}
 
     /// {@return the error for the user, empty if TLS has nothing to do with it}
     static Optional<CliException> explain(String server, Status status, boolean tls) {

@@ -4,8 +4,8 @@ package dev.dunlin.controlplane.workflow;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.OpenSlot;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.planner.PlannedMigration;
 import dev.dunlin.controlplane.planner.ShardSlots;
-import dev.dunlin.controlplane.planner.SlotMove;
 import dev.dunlin.controlplane.planner.SlotPlanner;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Topology;
@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Moves a number of slots, or exactly these slots, to one shard.
-final class MigrateSlots {
-    private MigrateSlots() {}
+final class Reshard {
+    private Reshard() {}
 
     /// What to move.
     sealed interface Amount {
@@ -81,7 +81,7 @@ final class MigrateSlots {
                 || sources.stream().anyMatch(source -> source.id().equals(shard.primary()));
     }
 
-    private static List<SlotMove> byCount(
+    private static List<PlannedMigration> byCount(
             Topology topology, List<ShardSlots> from, ClusterNode target, int count)
             throws Refused {
         SlotChanges.requireNoOpenSlots(topology);
@@ -100,7 +100,7 @@ final class MigrateSlots {
     }
 
     /// `slots` may contain open ones if they are open towards this target: that is how an interrupted move is finished.
-    private static List<SlotMove> exactly(
+    private static List<PlannedMigration> exactly(
             Topology topology, List<ShardSlots> from, ClusterNode target, SlotSet slots)
             throws Refused {
         var missing = slots.minus(topology.assigned());
@@ -160,7 +160,7 @@ final class MigrateSlots {
     }
 
     /// {@return moves for slots that have arrived at the target but are still open at some node, in order to close them}
-    private static List<SlotMove> leftOpen(
+    private static List<PlannedMigration> leftOpen(
             Topology topology, List<ShardSlots> from, ClusterNode target, SlotSet slots) {
         var arrived = slots.intersect(target.slots());
         var bySource = new TreeMap<NodeId, SlotSet>();
@@ -179,8 +179,9 @@ final class MigrateSlots {
                 }
             }
         }
-        var moves = new ArrayList<SlotMove>();
-        bySource.forEach((source, open) -> moves.add(new SlotMove(source, target.id(), open)));
+        var moves = new ArrayList<PlannedMigration>();
+        bySource.forEach(
+                (source, open) -> moves.add(new PlannedMigration(source, target.id(), open)));
         return moves;
     }
 }

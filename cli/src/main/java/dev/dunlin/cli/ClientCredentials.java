@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// @param token empty for none
 /// @param tls null for a plain connection
 /// @param serverName the name that the control plane's certificate must have; empty for the host that is dialled
-public record Pass(String token, @Nullable TlsMaterial tls, String serverName) {
+public record ClientCredentials(String token, @Nullable TlsMaterial tls, String serverName) {
     /// For a control plane that wants nothing.
-    public static final Pass NONE = new Pass("", null, "");
+    public static final ClientCredentials NONE = new ClientCredentials("", null, "");
 
     /// Does not tell the token, because this may end up in a log.
     @Override

@@ -4,7 +4,7 @@ package dev.dunlin.cli.command;
 import picocli.CommandLine.Option;
 
 /// Options of every change that moves slots.
-final class MoveOptions extends ChangeOptions {
+final class MigrationOptions extends ChangeOptions {
     @Option(
             names = "--slots-per-second",
             paramLabel = "N",

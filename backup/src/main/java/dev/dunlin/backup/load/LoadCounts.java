@@ -11,14 +11,14 @@ import java.util.concurrent.atomic.LongAdder;
 /// @param expired keys that were left out because their time had passed
 /// @param skipped keys and commands that the options leave out
 /// @param inexactStreams streams that were rebuilt by commands, and may lack pending entries
-public record Tally(
+public record LoadCounts(
         LongAdder keys,
         LongAdder commands,
         LongAdder ofClients,
         LongAdder expired,
         LongAdder skipped,
         LongAdder inexactStreams) {
-    Tally() {
+    LoadCounts() {
         this(
                 new LongAdder(),
                 new LongAdder(),

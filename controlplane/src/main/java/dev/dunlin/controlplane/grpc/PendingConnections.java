@@ -21,17 +21,17 @@ import java.util.concurrent.TimeUnit;
 /// that strangers who hold connections open can neither use up the memory nor keep others out.
 ///
 /// Thread: its own serves all connections; any may call [#admitted].
-public final class Lobby implements AutoCloseable {
-    static final int STRANGERS_MAX = 256;
+public final class PendingConnections implements AutoCloseable {
+    static final int UNAUTHENTICATED_MAX = 256;
     private static final int CONNECTIONS_MAX = 1024;
 
     private final EventLoopGroup loop =
             new NioEventLoopGroup(1, new DefaultThreadFactory("grpc", true));
-    private final SequencedMap<Channel, SocketAddress> strangers = new LinkedHashMap<>();
+    private final SequencedMap<Channel, SocketAddress> unauthenticated = new LinkedHashMap<>();
     private int connections;
 
     /// Takes over the accepting of connections for this server.
-    public Lobby(NettyServerBuilder builder) {
+    public PendingConnections(NettyServerBuilder builder) {
         builder.bossEventLoopGroup(loop).workerEventLoopGroup(loop).channelFactory(this::listener);
     }
 
@@ -44,30 +44,30 @@ public final class Lobby implements AutoCloseable {
                             public void channelRead(
                                     ChannelHandlerContext context, Object accepted) {
                                 context.fireChannelRead(accepted);
-                                enter((Channel) accepted);
+                                onAccepted((Channel) accepted);
                             }
                         });
         return listener;
     }
 
-    private synchronized void enter(Channel channel) {
+    private synchronized void onAccepted(Channel channel) {
         connections++;
-        strangers.put(channel, channel.remoteAddress());
-        if (strangers.size() > STRANGERS_MAX || connections > CONNECTIONS_MAX) {
+        unauthenticated.put(channel, channel.remoteAddress());
+        if (unauthenticated.size() > UNAUTHENTICATED_MAX || connections > CONNECTIONS_MAX) {
             // Past the handlers, whose polite farewell would wait for the stranger.
-            var _ = strangers.pollFirstEntry().getKey().pipeline().firstContext().close();
+            var _ = unauthenticated.pollFirstEntry().getKey().pipeline().firstContext().close();
         }
-        var _ = channel.closeFuture().addListener(_ -> leave(channel));
+        var _ = channel.closeFuture().addListener(_ -> onClosed(channel));
     }
 
-    private synchronized void leave(Channel channel) {
+    private synchronized void onClosed(Channel channel) {
         connections--;
-        strangers.remove(channel);
+        unauthenticated.remove(channel);
     }
 
     /// Notes that a caller with a role has used the connection from `peer`.
     public synchronized void admitted(SocketAddress peer) {
-        strangers.values().remove(peer);
+        unauthenticated.values().remove(peer);
     }
 
     @Override

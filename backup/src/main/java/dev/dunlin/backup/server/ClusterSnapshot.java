@@ -12,9 +12,9 @@ import java.util.List;
 ///
 /// A slot that moved between the beginnings of two snapshots could be missing from both. So all begin together, and count only if the
 /// owners before and after are the same. What moves later does not change a snapshot.
-public final class Cut implements Closeable {
+public final class ClusterSnapshot implements Closeable {
     /// What the servers are asked for.
-    public enum Wish {
+    public enum Content {
         /// The data, sent while the snapshot is made. A busy node gives up if the reader stalls.
         DATA,
         /// The data, which each server first saves on its own disk.
@@ -25,30 +25,31 @@ public final class Cut implements Closeable {
     private final Resources links = new Resources();
     private List<Snapshot> snapshots = List.of();
 
-    private Cut() {}
+    private ClusterSnapshot() {}
 
-    public static Cut take(Servers servers, Wish wish, Progress progress) throws IOException {
+    public static ClusterSnapshot take(Servers servers, Content content, Progress progress)
+            throws IOException {
         progress.begin("asking for snapshots", 0);
-        return servers.patiently(
+        return servers.withRetries(
                 progress,
                 () -> {
-                    var cut = new Cut();
+                    var clusterSnapshot = new ClusterSnapshot();
                     try {
                         List<Shard> shards = servers.shards();
-                        cut.snapshots =
+                        clusterSnapshot.snapshots =
                                 Parallel.map(
                                         shards,
                                         shards.size(),
                                         shard ->
                                                 new Snapshot(
                                                         shard,
-                                                        cut.links.add(
+                                                        clusterSnapshot.links.add(
                                                                 servers.connect(shard.address())),
-                                                        wish));
+                                                        content));
                         servers.requireUnchanged(shards);
-                        return cut;
+                        return clusterSnapshot;
                     } catch (IOException e) {
-                        cut.close();
+                        clusterSnapshot.close();
                         throw e;
                     }
                 });

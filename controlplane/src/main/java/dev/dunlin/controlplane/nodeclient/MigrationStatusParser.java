@@ -5,35 +5,35 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.controlplane.nodeclient.NodeClient.Transfer;
+import dev.dunlin.controlplane.nodeclient.NodeClient.MigrationStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /// Reads the answer to CLUSTER GETSLOTMIGRATIONS: for each move, the names of its fields and their values in turn.
-final class Transfers {
-    private Transfers() {}
+final class MigrationStatusParser {
+    private MigrationStatusParser() {}
 
     /// {@return the moves from and to the node, in the order of the answer}
     ///
     /// @throws IllegalArgumentException when the answer makes no sense
-    static List<Transfer> parse(List<Object> moves) {
-        var transfers = new ArrayList<Transfer>();
-        for (Object move : moves) {
-            Map<String, String> fields = fields(move);
+    static List<MigrationStatus> parse(List<Object> reply) {
+        var statuses = new ArrayList<MigrationStatus>();
+        for (Object entry : reply) {
+            Map<String, String> fields = fields(entry);
             // A Valkey replica lists its primary's imports without naming their nodes.
             if (fields.getOrDefault("operation", "").equals("EXPORT")
                     || NodeId.parse(fields.getOrDefault("target_node", "")) != null) {
-                transfers.add(transfer(fields));
+                statuses.add(status(fields));
             }
         }
-        return transfers;
+        return statuses;
     }
 
-    private static Map<String, String> fields(Object move) {
-        if (!(move instanceof List<?> words) || words.size() % 2 != 0) {
-            throw new IllegalArgumentException("not a slot migration: " + move);
+    private static Map<String, String> fields(Object entry) {
+        if (!(entry instanceof List<?> words) || words.size() % 2 != 0) {
+            throw new IllegalArgumentException("not a slot migration: " + entry);
         }
         var fields = new HashMap<String, String>();
         for (int i = 0; i < words.size(); i += 2) {
@@ -46,20 +46,20 @@ final class Transfers {
         return word instanceof byte[] bytes ? new String(bytes, UTF_8) : String.valueOf(word);
     }
 
-    private static Transfer transfer(Map<String, String> fields) {
+    private static MigrationStatus status(Map<String, String> fields) {
         String state = fields.getOrDefault("state", "");
         String message = fields.getOrDefault("message", "");
         NodeId target = NodeId.parse(fields.getOrDefault("target_node", ""));
         if (target == null) {
             throw new IllegalArgumentException("a slot migration without a target: " + fields);
         }
-        return new Transfer(
+        return new MigrationStatus(
                 SlotSet.parse(fields.getOrDefault("slot_ranges", "")),
                 target,
                 switch (state) {
-                    case "success" -> Transfer.State.ARRIVED;
-                    case "failed", "cancelled" -> Transfer.State.FAILED;
-                    default -> Transfer.State.RUNNING;
+                    case "success" -> MigrationStatus.State.ARRIVED;
+                    case "failed", "cancelled" -> MigrationStatus.State.FAILED;
+                    default -> MigrationStatus.State.RUNNING;
                 },
                 message.isEmpty() ? state : message);
     }

@@ -12,9 +12,9 @@ import dev.dunlin.node.persistence.rdb.ValueCommands;
 import java.io.IOException;
 import java.util.List;
 
-/// Gives keys and fields back the times that [HeldTimes] has moved. A script does that for each key in one step, so clients may already
+/// Gives keys and fields back the times that [DeferredExpiry] has moved. A script does that for each key in one step, so clients may already
 /// be at work.
-final class TimeRelease {
+final class ExpiryRestorer {
     private static final int SCAN_KEYS = 1000;
     private static final String SCRIPT =
             """
@@ -37,13 +37,13 @@ final class TimeRelease {
             local time = real(redis.call('PEXPIRETIME', key))
             if time then redis.call('PEXPIREAT', key, time) end
             """
-                    .formatted(HeldTimes.SHIFT_MS, HeldTimes.FAR_MS);
+                    .formatted(DeferredExpiry.SHIFT_MS, DeferredExpiry.FAR_MS);
 
-    private TimeRelease() {}
+    private ExpiryRestorer() {}
 
     /// Throws if the target would refuse the script.
     static void check(Target target) throws IOException {
-        target.servers().ask(target.shards().getFirst().address(), TimeRelease::load);
+        target.servers().ask(target.shards().getFirst().address(), ExpiryRestorer::load);
     }
 
     private static Object load(Link link) throws IOException {
@@ -52,7 +52,7 @@ final class TimeRelease {
 
     /// Begins again if the cluster changes meanwhile: clients may have switched, so it is too late to repeat the import.
     static void run(Servers servers, boolean fields, Progress progress) throws IOException {
-        servers.patiently(
+        servers.withRetries(
                 progress,
                 () -> {
                     var target = new Target(servers);

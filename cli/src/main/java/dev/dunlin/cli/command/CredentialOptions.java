@@ -2,8 +2,8 @@
 package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ClientCredentials;
 import dev.dunlin.cli.Environment;
-import dev.dunlin.cli.Pass;
 import dev.dunlin.clusterbus.tls.SmallFile;
 import dev.dunlin.clusterbus.tls.TlsFiles;
 import dev.dunlin.controlplane.access.Tokens;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Token and certificates for a control plane. No option takes the token itself, because everybody on the machine can read command lines.
-final class PassOptions {
+final class CredentialOptions {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
@@ -59,7 +59,7 @@ final class PassOptions {
                         .anyMatch(Objects::nonNull);
     }
 
-    Pass pass(Environment environment) {
+    ClientCredentials credentials(Environment environment) {
         var files =
                 new TlsFiles(
                         environment.file(certificate, "DUNLIN_TLS_CERT"),
@@ -79,7 +79,7 @@ final class PassOptions {
                         || Stream.of(files.caFile(), files.certificate(), files.key())
                                 .anyMatch(Objects::nonNull);
         try {
-            return new Pass(token(environment), wanted ? files.load() : null, name);
+            return new ClientCredentials(token(environment), wanted ? files.load() : null, name);
         } catch (IOException e) {
             throw CliException.usage(
                     String.valueOf(e.getMessage()), "check --tls-ca, --tls-cert and --tls-key");

@@ -18,38 +18,38 @@ import org.slf4j.LoggerFactory;
 /// Looks at the cluster every few seconds. So a scrape never waits for a node, and many scrapes put no load on the nodes.
 ///
 /// Thread: looks on its own; any may read.
-public final class Lookout implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Lookout.class);
+public final class ClusterPoller implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterPoller.class);
     private static final long INTERVAL_SECONDS = 5;
 
     /// @param snapshot null when no node answered
     /// @param unixMs 0 before the first look
-    record Look(@Nullable ClusterSnapshot snapshot, List<Finding> findings, long unixMs) {}
+    record Poll(@Nullable ClusterSnapshot snapshot, List<Finding> findings, long unixMs) {}
 
     private final Changes changes;
     private final WorkflowRunner runner;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofVirtual().name("lookout").factory());
-    private volatile Look last = new Look(null, List.of(), 0);
+    private volatile Poll last = new Poll(null, List.of(), 0);
 
     /// Begins to look.
-    public Lookout(Changes changes, WorkflowRunner runner) {
+    public ClusterPoller(Changes changes, WorkflowRunner runner) {
         this.changes = changes;
         this.runner = runner;
-        var _ = timer.scheduleWithFixedDelay(this::look, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::poll, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 
-    Look last() {
+    Poll last() {
         return last;
     }
 
-    private void look() {
+    private void poll() {
         try {
             boolean moving = !runner.running().isEmpty();
             ClusterSnapshot snapshot = changes.snapshot();
             last =
-                    new Look(
+                    new Poll(
                             snapshot,
                             HealthChecks.run(snapshot, moving || !runner.running().isEmpty()),
                             System.currentTimeMillis());
@@ -58,7 +58,7 @@ public final class Lookout implements AutoCloseable {
             if (news && !timer.isShutdown()) {
                 LOG.warn("the cluster cannot be seen reason=\"{}\"", e.getMessage());
             }
-            last = new Look(null, List.of(), System.currentTimeMillis());
+            last = new Poll(null, List.of(), System.currentTimeMillis());
         }
     }
 

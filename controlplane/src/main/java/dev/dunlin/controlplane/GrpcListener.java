@@ -6,8 +6,8 @@ import dev.dunlin.clusterbus.tls.TlsMaterial;
 import dev.dunlin.controlplane.access.AccessRules;
 import dev.dunlin.controlplane.access.Role;
 import dev.dunlin.controlplane.access.Tokens;
-import dev.dunlin.controlplane.grpc.Gate;
-import dev.dunlin.controlplane.grpc.Lobby;
+import dev.dunlin.controlplane.grpc.AccessInterceptor;
+import dev.dunlin.controlplane.grpc.PendingConnections;
 import dev.dunlin.controlplane.grpc.RenewedSslContext;
 import dev.dunlin.controlplane.secrets.Renewals;
 import io.grpc.ServerBuilder;
@@ -25,23 +25,23 @@ import org.slf4j.LoggerFactory;
 /// Where callers come in, and who is let in.
 ///
 /// @param tls null without TLS
-/// @param lobby empty in-process; to be closed after the server
-record Door(
+/// @param pendingConnections empty in-process; to be closed after the server
+record GrpcListener(
         ServerBuilder<?> builder,
-        Gate gate,
+        AccessInterceptor access,
         @Nullable Supplier<TlsMaterial> tls,
-        Optional<Lobby> lobby) {
-    private static final Logger LOG = LoggerFactory.getLogger(Door.class);
+        Optional<PendingConnections> pendingConnections) {
+    private static final Logger LOG = LoggerFactory.getLogger(GrpcListener.class);
     private static final long KEEP_ALIVE_SECONDS = 20;
     private static final long HANDSHAKE_SECONDS = 20;
     private static final long IDLE_MINUTES = 5;
     private static final int CALLS_PER_CONNECTION_MAX = 256;
 
     /// {@return a door that only this process can reach, under `name`}
-    static Door inProcess(String name) {
-        return new Door(
+    static GrpcListener inProcess(String name) {
+        return new GrpcListener(
                 InProcessServerBuilder.forName(name),
-                new Gate(AccessRules.OPEN, _ -> {}),
+                new AccessInterceptor(AccessRules.OPEN, _ -> {}),
                 null,
                 Optional.empty());
     }
@@ -49,7 +49,7 @@ record Door(
     /// {@return the port that `options` describe}
     ///
     /// Throws [IOException] when the files of tokens or certificates are unusable.
-    static Door of(Options options, Renewals renewals) throws IOException {
+    static GrpcListener of(Options options, Renewals renewals) throws IOException {
         if (options.listen().isUnresolved()) {
             throw new IOException("the host of --listen is unknown");
         }
@@ -76,8 +76,12 @@ record Door(
         if (!options.listen().getAddress().isLoopbackAddress()) {
             warn(options, rules);
         }
-        var lobby = new Lobby(builder);
-        return new Door(builder, new Gate(rules, lobby::admitted), tls, Optional.of(lobby));
+        var pendingConnections = new PendingConnections(builder);
+        return new GrpcListener(
+                builder,
+                new AccessInterceptor(rules, pendingConnections::admitted),
+                tls,
+                Optional.of(pendingConnections));
     }
 
     private static Tokens tokens(Path file) throws IOException {

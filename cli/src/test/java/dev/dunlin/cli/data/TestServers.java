@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Real servers for a test: one alone, or a cluster of primaries.
-final class Flock implements Closeable {
+final class TestServers implements Closeable {
     static final long DEADLINE_MS = 120_000;
 
     private final Resources open = new Resources();
@@ -30,14 +30,14 @@ final class Flock implements Closeable {
     private final int firstPort;
     private final int size;
 
-    private Flock(Path temp, int size) throws IOException {
+    private TestServers(Path temp, int size) throws IOException {
         this.directory = Files.createTempDirectory(temp, "flock");
         this.firstPort = Ports.freeRun(size);
         this.size = size;
     }
 
-    static Flock ofDunlins(Path temp, int size) throws Exception {
-        var flock = new Flock(temp, size);
+    static TestServers ofDunlins(Path temp, int size) throws Exception {
+        var flock = new TestServers(temp, size);
         flock.start(
                 NodeProgram.command(List.of("-Xmx128m")),
                 0,
@@ -45,8 +45,8 @@ final class Flock implements Closeable {
         return flock.join();
     }
 
-    static Flock ofRedis(Path temp, int size, String... options) throws Exception {
-        var flock = new Flock(temp, size);
+    static TestServers ofRedis(Path temp, int size, String... options) throws Exception {
+        var flock = new TestServers(temp, size);
         for (int node = 0; node < size; node++) {
             flock.start(List.of("/usr/bin/redis-server"), node, List.of(options));
         }
@@ -69,7 +69,7 @@ final class Flock implements Closeable {
         open.add(() -> process.destroyForcibly().onExit().join());
     }
 
-    private Flock join() throws Exception {
+    private TestServers join() throws Exception {
         try {
             Await.until("all servers answer", DEADLINE_MS, this::connect);
             if (size > 1) {

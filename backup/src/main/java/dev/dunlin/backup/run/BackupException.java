@@ -4,7 +4,7 @@ package dev.dunlin.backup.run;
 import java.io.IOException;
 
 /// Why a backup, restore or import cannot go on, and what its user can do about it.
-public final class Trouble extends IOException {
+public final class BackupException extends IOException {
     /// What a script needs to tell apart.
     public enum Kind {
         FAILED,
@@ -24,7 +24,7 @@ public final class Trouble extends IOException {
     private final Kind kind;
     private final String next;
 
-    public Trouble(Kind kind, String what, String next) {
+    public BackupException(Kind kind, String what, String next) {
         super(what);
         this.kind = kind;
         this.next = next;

@@ -20,17 +20,17 @@ import org.slf4j.LoggerFactory;
 /// Finds out what MIGRATE has to be told about its target: the password and the port.
 ///
 /// Thread: any.
-final class MigrateTargets {
-    private static final Logger LOG = LoggerFactory.getLogger(MigrateTargets.class);
-    private static final int WAYS_MAX = 1_000;
+final class MigrateArguments {
+    private static final Logger LOG = LoggerFactory.getLogger(MigrateArguments.class);
+    private static final int ROUTES_MAX = 1_000;
 
-    private record Way(HostPort source, HostPort target) {}
+    private record Route(HostPort source, HostPort target) {}
 
     private final NodeConnections connections;
     private final Credentials credentials;
-    private final Map<Way, Integer> ports = new ConcurrentHashMap<>();
+    private final Map<Route, Integer> ports = new ConcurrentHashMap<>();
 
-    MigrateTargets(NodeConnections connections, Credentials credentials) {
+    MigrateArguments(NodeConnections connections, Credentials credentials) {
         this.connections = connections;
         this.credentials = credentials;
     }
@@ -63,14 +63,14 @@ final class MigrateTargets {
     ///
     /// A target may have a plain and a TLS port. The source chooses by its `tls-cluster`, whichever kind the control plane uses.
     int port(HostPort source, HostPort target) throws NodeException {
-        var way = new Way(source, target);
-        Integer port = ports.get(way);
+        var route = new Route(source, target);
+        Integer port = ports.get(route);
         if (port == null) {
             port = askPort(source, target);
-            if (ports.size() >= WAYS_MAX) {
+            if (ports.size() >= ROUTES_MAX) {
                 forgetPorts();
             }
-            ports.put(way, port);
+            ports.put(route, port);
         }
         return port;
     }
