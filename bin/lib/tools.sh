@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Finds the JDK and the Maven that build a checkout, or downloads those of tools.list. Sourced by build.sh.
 #
-# DUNLIN_MIRROR    a URL or a folder that has the files of tools.list, instead of their makers' sites
+# DUNLIN_MIRROR    a URL or a directory that has the files of tools.list, instead of the upstream sites
 
 tools=$user_cache/tools
 PATH=$PATH:$tools/maven/bin
@@ -18,6 +18,7 @@ find_jdk() {
   command -v mvn >/dev/null 2>&1 || lacking="${lacking:+$lacking and }Maven"
   if [ -n "$lacking" ]; then
     echo "dunlin: the build needs $lacking, which this machine does not have." >&2
+    require_jdk_on_mac || return 1
     answer=no
     if [ -t 0 ] && [ -t 2 ]; then
       printf 'Download to %s (150 MB at most)? [Y/n] ' "$tools" >&2
@@ -34,12 +35,21 @@ find_jdk() {
   first_java can_build
 }
 
+# tools.list pins no JDK for macOS. Homebrew's cask installs one where first_java finds it.
+require_jdk_on_mac() {
+  if ! first_java can_build >/dev/null && [ "$(uname -s)" = Darwin ]; then
+    echo "On macOS, install the JDK, then run this command again:  brew install --cask temurin@25" >&2
+    return 1
+  fi
+}
+
 get_tools() {
+  require_jdk_on_mac || return 1
   first_java can_build >/dev/null || download "jdk-$(uname -s)-$(uname -m)" "$tools/jdk" || return 1
   command -v mvn >/dev/null 2>&1 || download maven "$tools/maven"
 }
 
-# download NAME FOLDER: unpacks an archive of tools.list as FOLDER, once it has the right checksum.
+# download NAME DIRECTORY: unpacks an archive of tools.list as DIRECTORY, once it has the right checksum.
 download() (
   refuse() {
     echo "dunlin: $*" >&2
@@ -50,7 +60,7 @@ download() (
   wanted=${pin% *}
   url=${pin#* }
   [ -z "${DUNLIN_MIRROR:-}" ] || url=${DUNLIN_MIRROR%/}/${url##*/}
-  { mkdir -p "${2%/*}" && work=$(mktemp -d "$2.XXXXXX"); } || refuse "cannot write to ${2%/*}; point XDG_CACHE_HOME at a folder of yours"
+  { mkdir -p "${2%/*}" && work=$(mktemp -d "$2.XXXXXX"); } || refuse "cannot write to ${2%/*}; point XDG_CACHE_HOME at a directory of yours"
   trap 'rm -rf "$work"' EXIT
   trap 'exit 130' INT TERM
 
@@ -63,7 +73,7 @@ download() (
     wget -nv -t 3 -T 60 -O "$work/archive" "$url"
   else
     refuse "downloads need curl or wget (Debian: sudo apt install curl)"
-  fi || refuse "the download failed; try again, or put ${url##*/} in a folder and point DUNLIN_MIRROR at that"
+  fi || refuse "the download failed; try again, or put ${url##*/} in a directory and point DUNLIN_MIRROR at that"
 
   found=$(sha256sum "$work/archive" 2>/dev/null || shasum -a 256 "$work/archive")
   [ "${found%% *}" = "$wanted" ] || refuse "$url has the SHA-256 ${found%% *} instead of $wanted, so it was discarded; try another DUNLIN_MIRROR"
