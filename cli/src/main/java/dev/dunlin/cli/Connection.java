@@ -197,7 +197,8 @@ public final class Connection implements AutoCloseable {
         ErrorDetail detail = detail(e);
         Status.Code code = e.getStatus().getCode();
         if (detail == null) {
-            return TlsErrors.explain(name, e.getStatus(), tls)
+            return ForeignProgram.explain(name, e.getStatus())
+                    .or(() -> TlsErrors.explain(name, e.getStatus(), tls))
                     .orElseGet(() -> withoutDetail(e, code));
         }
         ExitCode exitCode =

@@ -58,7 +58,7 @@ final class TlsErrors {
                     "no control plane answers at " + server + ": the connection was closed",
                     tls
                             ? "if it runs and wants one, " + certificate
-                            : "if it runs and uses TLS, add --tls-ca FILE");
+                            : "if it runs and uses TLS, add --tls-ca FILE; otherwise check whether another program has that port");
         }
         return Optional.empty();
     }

@@ -3,6 +3,7 @@ package dev.dunlin.cli.local;
 
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.ForeignProgram;
 import dev.dunlin.controlplane.secrets.NodeLogin;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -206,16 +207,29 @@ public final class LocalCluster {
         }
         var taken = Ports.taken(wanted);
         if (!taken.isEmpty()) {
-            throw new CliException(
-                    ExitCode.PRECONDITION,
-                    "another program listens on "
-                            + (taken.size() == 1 ? "port " : "ports ")
-                            + String.join(", ", taken.stream().map(String::valueOf).toList()),
-                    "nothing was started",
-                    directory.load().isPresent()
-                            ? "stop that program (ss -ltnp), then clusterctl up again"
-                            : "clusterctl up --port-base 7101 (or stop that program: ss -ltnp)");
+            throw portsTaken(state, taken);
         }
+    }
+
+    private CliException portsTaken(ClusterState state, List<Integer> taken) {
+        String what =
+                "another program listens on "
+                        + (taken.size() == 1 ? "port " : "ports ")
+                        + String.join(", ", taken.stream().map(String::valueOf).toList());
+        String otherPorts = "--port-base 7101";
+        if (taken.equals(List.of(state.controlPort()))) {
+            what += ", which the control plane needs" + ForeignProgram.hint(state.controlPort());
+            otherPorts = "--control-port " + (Math.min(state.controlPort(), state.portBase()) - 1);
+        }
+        String list = ForeignProgram.listCommand();
+        // An existing cluster keeps its ports.
+        return new CliException(
+                ExitCode.PRECONDITION,
+                what,
+                "nothing was started",
+                directory.load().isPresent()
+                        ? "stop that program (" + list + "), then clusterctl up again"
+                        : "clusterctl up " + otherPorts + " (or stop that program: " + list + ")");
     }
 
     private ManagedProcess startNode(ClusterState state, ManagedProcess process) {

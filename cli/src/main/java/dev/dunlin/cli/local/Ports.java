@@ -29,10 +29,12 @@ final class Ports {
 
     /// {@return those of `ports` that something listens on}
     static List<Integer> taken(List<Integer> ports) {
-        return ports.stream().filter(port -> !isFree(port)).toList();
+        // On macOS the loopback address can be bound while another program listens on all
+        // addresses.
+        return ports.stream().filter(port -> !canBind(port) || accepts(port)).toList();
     }
 
-    private static boolean isFree(int port) {
+    private static boolean canBind(int port) {
         try (var socket = new ServerSocket()) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
