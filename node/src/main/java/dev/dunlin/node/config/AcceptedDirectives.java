@@ -91,7 +91,7 @@ final class AcceptedDirectives {
         replication.mutable("dual-channel-replication-enabled", yesNo(), false);
         replication.mutable("replica-full-sync-buffer-limit", hugeMemory(), 0L);
 
-        var cluster = new Topic("a node decides by itself when moved slots change their owner, ends when it cannot save nodes.conf, and counts only the keys of its slots");
+        var cluster = new Topic("a node decides by itself when migrated slots change their owner, exits when it cannot save nodes.conf, and counts only the keys of its slots");
         cluster.mutable("slot-migration-max-failover-repl-bytes", longInteger(-1, LONG_MAX), 0L);
         cluster.mutable("cluster-slot-migration-handoff-max-lag-bytes", hugeMemory(), 1L << 20);
         cluster.mutable("cluster-slot-migration-write-pause-timeout", longInteger(0, LONG_MAX), 10_000L);

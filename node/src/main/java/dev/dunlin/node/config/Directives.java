@@ -36,21 +36,21 @@ public final class Directives {
     public static final Setting<Integer> TCP_BACKLOG = NETWORK.fixed("tcp-backlog", integer(0, MAX), 511,
             "connections that may wait to be accepted");
     public static final Setting<String> IO_TRANSPORT = NETWORK.fixed("io-transport", oneOf("auto", "io_uring", "epoll", "nio"), "auto",
-            "how sockets are driven; `auto` takes the fastest that the kernel allows. Not in Redis");
+            "the socket I/O mechanism; `auto` takes the fastest that the kernel allows. Not in Redis");
 
     public static final Setting<String> AVAILABILITY_ZONE = NETWORK.mutable("availability-zone", text(), "",
-            "name of the place where the node runs, which HELLO and INFO tell clients that prefer a near one. As in Valkey");
+            "the node's zone, which HELLO and INFO report to clients that prefer nearby nodes. As in Valkey");
 
     private static final Topic CLIENTS = topic("Clients");
 
     public static final Setting<String> REQUIRE_PASS = CLIENTS.mutable("requirepass", secret(), "",
             "password of the user `default`; empty for none");
     public static final Setting<Integer> MAX_CLIENTS = CLIENTS.mutable("maxclients", integer(1, MAX), 10000,
-            "connections that are served; further ones are refused");
+            "maximum number of client connections");
     public static final Setting<String> MAX_MEMORY_CLIENTS = CLIENTS.mutable("maxmemory-clients", SpecialTypes.memoryOrPercent(), "0",
-            "memory for the buffers of all clients, as bytes or as a share of `maxmemory`; the largest are disconnected first; 0 for the share of the process alone");
+            "memory for the buffers of all clients, as bytes or as a share of `maxmemory`; the largest are disconnected first; 0 applies only the limit that follows from `DUNLIN_DIRECT`");
     public static final Setting<BufferLimits> OUTPUT_BUFFER_LIMIT = CLIENTS.mutable("client-output-buffer-limit", new BufferLimits.Type(), BufferLimits.DEFAULT,
-            "what may wait to be sent before a client is disconnected: hard limit, soft limit, and how many seconds the soft one may be exceeded");
+            "limits of a client's output buffer, above which the client is disconnected: hard limit, soft limit, and seconds for which the soft limit may be exceeded");
     public static final Setting<Long> QUERY_BUFFER_BYTES_MAX = CLIENTS.mutable("client-query-buffer-limit", memory(1 << 20), 1L << 30,
             "bytes of one request, or of a transaction that has not run yet");
     public static final Setting<Long> MAX_BULK_BYTES = CLIENTS.mutable("proto-max-bulk-len", memory(1 << 20), 512L << 20,
@@ -63,16 +63,16 @@ public final class Directives {
             "which changes of keys are published to subscribers: letters as in Redis; empty for none");
 
     public static final Setting<Long> TRACKING_TABLE_MAX_KEYS = CLIENTS.mutable("tracking-table-max-keys", longInteger(0, Long.MAX_VALUE), 1_000_000L,
-            "keys that are remembered for clients with caches of their own; 0 for no limit but that of the process");
+            "keys that are tracked for client-side caching; with 0, only the Java heap limits them");
 
     private static final Topic MEMORY = topic("Memory");
 
     public static final Setting<Long> MAX_MEMORY = MEMORY.mutable("maxmemory", hugeMemory(), 0L,
-            "bytes for data, clients and the backlog; 0 for no limit but that of the process");
+            "bytes for data, clients and the backlog; 0 allows all that a node can hold");
     public static final Setting<String> MAX_MEMORY_POLICY = MEMORY.mutable("maxmemory-policy", oneOf("volatile-lru", "volatile-lfu", "volatile-random", "volatile-ttl", "allkeys-lru", "allkeys-lfu", "allkeys-random", "noeviction"), "noeviction",
             "what is evicted when `maxmemory` is reached; `noeviction` refuses writes");
     public static final Setting<Integer> MAX_MEMORY_SAMPLES = MEMORY.mutable("maxmemory-samples", integer(1, MAX), 5,
-            "keys looked at for each one that is evicted; more is closer to the policy and takes longer");
+            "keys sampled for each eviction; more samples follow the policy more closely and take longer");
     public static final Setting<Integer> EVICTION_TENACITY = MEMORY.mutable("maxmemory-eviction-tenacity", integer(0, 100), 10,
             "how long evicting may delay a command: 10 is half a millisecond, 100 until there is room");
     public static final Setting<Boolean> REPLICA_IGNORE_MAX_MEMORY = MEMORY.mutable("replica-ignore-maxmemory", yesNo(), true,
@@ -82,32 +82,32 @@ public final class Directives {
     public static final Setting<Integer> LFU_LOG_FACTOR = MEMORY.mutable("lfu-log-factor", integer(0, MAX), 10,
             "how slowly the access counter of a key grows");
     public static final Setting<Boolean> LAZYFREE_LAZY_EVICTION = MEMORY.mutable("lazyfree-lazy-eviction", yesNo(), false,
-            "log evicted keys as UNLINK, so that replicas that are redis-servers free them in the background");
+            "log evicted keys as UNLINK, so that Redis replicas free them in the background");
     public static final Setting<Boolean> LAZYFREE_LAZY_EXPIRE = MEMORY.mutable("lazyfree-lazy-expire", yesNo(), false,
             "log expired keys as UNLINK, likewise");
     public static final Setting<Boolean> LAZYFREE_LAZY_SERVER_DEL = MEMORY.mutable("lazyfree-lazy-server-del", yesNo(), false,
-            "log keys as UNLINK that a command deletes on the way, such as a set that SPOP empties");
+            "log UNLINK for keys that a command deletes as a side effect, such as a set that SPOP empties");
     public static final Setting<Boolean> ACTIVE_DEFRAG = MEMORY.mutable("activedefrag", yesNo(), true,
-            "move data together so that unused memory goes back to the system. On by default, unlike in Redis");
+            "defragment memory, so that unused memory returns to the operating system. On by default, unlike in Redis");
     public static final Setting<Long> DEFRAG_IGNORE_BYTES = MEMORY.mutable("active-defrag-ignore-bytes", memory(1), 16L << 20,
-            "wasted bytes below which nothing is moved");
+            "wasted bytes below which defragmentation does not run");
     public static final Setting<Integer> DEFRAG_THRESHOLD_LOWER = MEMORY.mutable("active-defrag-threshold-lower", integer(0, 1000), 5,
-            "percent of wasted memory from which data is moved");
+            "percent of wasted memory at which defragmentation starts");
     public static final Setting<Integer> DEFRAG_THRESHOLD_UPPER = MEMORY.mutable("active-defrag-threshold-upper", integer(0, 1000), 100,
-            "percent of wasted memory at which moving takes `active-defrag-cycle-max`");
+            "percent of wasted memory at which defragmentation uses `active-defrag-cycle-max`");
     public static final Setting<Integer> DEFRAG_CYCLE_MIN = MEMORY.mutable("active-defrag-cycle-min", integer(1, 99), 1,
-            "percent of the processor for moving at the lower threshold");
+            "percent of CPU time for defragmentation at the lower threshold");
     public static final Setting<Integer> DEFRAG_CYCLE_MAX = MEMORY.mutable("active-defrag-cycle-max", integer(1, 99), 25,
-            "percent of the processor for moving at the upper threshold");
+            "percent of CPU time for defragmentation at the upper threshold");
 
     private static final Topic KEYS = topic("Keys");
 
     public static final Setting<Integer> DATABASES = KEYS.fixed("databases", integer(1, MAX), 16,
-            "numbered databases of a node without a cluster");
+            "number of databases of a standalone node");
     public static final Setting<Integer> ACTIVE_EXPIRE_EFFORT = KEYS.mutable("active-expire-effort", integer(1, 10), 1,
-            "how much time goes into looking for expired keys that nobody asks for");
+            "how much CPU time the background deletion of expired keys may use");
     public static final Setting<Boolean> IMPORT_MODE = KEYS.mutable("import-mode", yesNo(), false,
-            "another program copies a data set here: expired keys are hidden but not deleted, and none is evicted. As in Valkey");
+            "for use while another program imports data: expired keys are hidden but not deleted, and none is evicted. As in Valkey");
     public static final Setting<Long> HASH_MAX_LISTPACK_ENTRIES = KEYS.mutable("hash-max-listpack-entries", longInteger(0, Long.MAX_VALUE), 512L,
             "fields up to which a hash is kept in its compact form", "hash-max-ziplist-entries");
     public static final Setting<Long> HASH_MAX_LISTPACK_VALUE = KEYS.mutable("hash-max-listpack-value", memory(0), 64L,
@@ -157,7 +157,7 @@ public final class Directives {
     public static final Setting<Boolean> APPEND_ONLY = APPEND_ONLY_FILE.mutable("appendonly", yesNo(), false,
             "log every write to a file");
     public static final Setting<String> APPEND_FSYNC = APPEND_ONLY_FILE.mutable("appendfsync", oneOf("everysec", "always", "no"), "everysec",
-            "when writes are on disk: before the client is answered, within a second, or when the system likes");
+            "when writes are synced to disk: once a second (`everysec`), before the reply (`always`), or when the kernel decides (`no`)");
     public static final Setting<String> APPEND_FILE_NAME = APPEND_ONLY_FILE.fixed("appendfilename", SpecialTypes.fileName("appendfilename", "filename"), "appendonly.aof",
             "first part of the names of the files");
     public static final Setting<String> APPEND_DIR_NAME = APPEND_ONLY_FILE.fixed("appenddirname", SpecialTypes.fileName("appenddirname", "dirname"), "appendonlydir",
@@ -175,14 +175,14 @@ public final class Directives {
     public static final Setting<Boolean> AOF_REWRITE_INCREMENTAL_FSYNC = APPEND_ONLY_FILE.mutable("aof-rewrite-incremental-fsync", yesNo(), true,
             "sync a rewrite every few megabytes instead of all at the end");
     public static final Setting<Boolean> AOF_TIMESTAMP_ENABLED = APPEND_ONLY_FILE.mutable("aof-timestamp-enabled", yesNo(), false,
-            "note the time in the file, so that it can be cut back to a moment with `check-aof --truncate-to-timestamp`");
+            "write timestamps into the file, so that it can be truncated to a point in time with `check-aof --truncate-to-timestamp`");
     public static final Setting<Boolean> AOF_DISABLE_AUTO_GC = APPEND_ONLY_FILE.mutable("aof-disable-auto-gc", yesNo(), false,
             "keep the files that a rewrite has replaced");
 
-    private static final Topic SHUTDOWN = topic("The end of the process");
+    private static final Topic SHUTDOWN = topic("Shutdown");
 
     public static final Setting<List<String>> SHUTDOWN_ON_SIGTERM = SHUTDOWN.mutable("shutdown-on-sigterm", SpecialTypes.shutdownOptions(), List.of(),
-            "options of SHUTDOWN that SIGTERM has");
+            "SHUTDOWN options that apply on SIGTERM");
     public static final Setting<Integer> SHUTDOWN_TIMEOUT = SHUTDOWN.mutable("shutdown-timeout", integer(0, MAX), 10,
             "seconds that a shutdown waits for replicas");
     public static final Setting<Boolean> AUTO_FAILOVER_ON_SHUTDOWN = SHUTDOWN.mutable("auto-failover-on-shutdown", yesNo(), false,
@@ -201,27 +201,27 @@ public final class Directives {
     public static final Setting<Boolean> REPLICA_SERVE_STALE_DATA = REPLICATION.mutable("replica-serve-stale-data", yesNo(), true,
             "a replica without a link to its primary answers reads", "slave-serve-stale-data");
     public static final Setting<String> PROPAGATION_ERROR_BEHAVIOR = REPLICATION.mutable("propagation-error-behavior", oneOf("ignore", "panic", "panic-on-replicas"), "ignore",
-            "what follows when a command of the primary, or of the append-only file, fails here: it is logged and counted and a replica syncs again in full, or the node ends");
+            "what happens when a command from the primary or the append-only file fails: with `ignore` it is logged and counted, and a replica does a full sync; with `panic` the node exits");
     public static final Setting<Boolean> REPLICA_REFUSE_OLDER_PRIMARY = REPLICATION.mutable("replica-refuse-older-primary", yesNo(), false,
             "outside a cluster, a replica keeps its data and stops following a primary that comes back without some of its writes");
     public static final Setting<Integer> REPLICA_PRIORITY = REPLICATION.mutable("replica-priority", integer(0, MAX), 100,
             "the lower, the sooner Sentinel promotes this replica; 0 for never", "slave-priority");
     public static final Setting<Boolean> REPLICA_ANNOUNCED = REPLICATION.mutable("replica-announced", yesNo(), true,
-            "Sentinel is told of this replica");
+            "Sentinel lists this replica");
     public static final Setting<String> REPLICA_ANNOUNCE_IP = REPLICATION.mutable("replica-announce-ip", text(), "",
-            "address that the primary and Sentinel are told; empty for that of the connection", "slave-announce-ip");
+            "address announced to the primary and to Sentinel; empty for the address of the connection", "slave-announce-ip");
     public static final Setting<Integer> REPLICA_ANNOUNCE_PORT = REPLICATION.mutable("replica-announce-port", integer(0, 65535), 0,
-            "port that they are told; 0 for `port`", "slave-announce-port");
+            "port announced to the primary and to Sentinel; 0 for `port`", "slave-announce-port");
     public static final Setting<Integer> MIN_REPLICAS_TO_WRITE = REPLICATION.mutable("min-replicas-to-write", integer(0, MAX), 0,
             "replicas that must be connected for writes to be accepted; 0 for none", "min-slaves-to-write");
     public static final Setting<Integer> MIN_REPLICAS_MAX_LAG = REPLICATION.mutable("min-replicas-max-lag", integer(0, MAX), 10,
-            "seconds since a replica was last heard of up to which it counts as connected", "min-slaves-max-lag");
+            "a replica counts as connected for this many seconds after its last acknowledgement", "min-slaves-max-lag");
     public static final Setting<Long> REPL_BACKLOG_BYTES = REPLICATION.mutable("repl-backlog-size", memory(1), 1L << 20,
-            "bytes of the log kept for replicas that come back; at least 16kb are kept");
+            "bytes of the replication stream kept for replicas that reconnect; at least 16kb are kept");
     public static final Setting<Long> REPL_BACKLOG_TTL = REPLICATION.mutable("repl-backlog-ttl", longInteger(0, Long.MAX_VALUE), 3600L,
             "seconds after the last replica has gone until the backlog is freed; 0 for never. In a cluster it is kept while the shard has other nodes");
     public static final Setting<Integer> REPL_TIMEOUT = REPLICATION.mutable("repl-timeout", integer(1, MAX), 60,
-            "seconds without a sign of life after which a replication link is closed");
+            "seconds without traffic after which a replication link is closed");
     public static final Setting<Integer> REPL_PING_REPLICA_PERIOD = REPLICATION.mutable("repl-ping-replica-period", integer(1, MAX), 10,
             "seconds between two pings to replicas", "repl-ping-slave-period");
     public static final Setting<Boolean> REPL_ASSUME_FIELD_TTLS = REPLICATION.mutable("repl-assume-field-ttls", yesNo(), false,
@@ -231,16 +231,16 @@ public final class Directives {
     public static final Setting<Integer> REPL_DISKLESS_SYNC_DELAY = REPLICATION.mutable("repl-diskless-sync-delay", integer(0, MAX), 5,
             "seconds to wait for more replicas that can share a full sync; in a cluster the default is not to wait");
     public static final Setting<Integer> REPL_DISKLESS_SYNC_MAX_REPLICAS = REPLICATION.mutable("repl-diskless-sync-max-replicas", integer(0, MAX), 0,
-            "replicas at which a full sync begins without waiting; 0 for no such number");
+            "replicas at which a full sync begins without waiting; 0 for no maximum");
 
     private static final Topic CLUSTER = topic("Cluster");
 
     public static final Setting<Boolean> CLUSTER_ENABLED = CLUSTER.fixed("cluster-enabled", yesNo(), false,
             "be a node of a cluster");
     public static final Setting<Integer> CLUSTER_DATABASES = CLUSTER.fixed("cluster-databases", integer(1, 1024), 1,
-            "numbered databases of a node of a cluster; all nodes should have the same number. As in Valkey");
+            "number of databases of a cluster node; all nodes should have the same number. As in Valkey");
     public static final Setting<Integer> CLUSTER_SLOT_MIGRATION_LOG_MAX_LEN = CLUSTER.mutable("cluster-slot-migration-log-max-len", integer(0, MAX), 1000,
-            "moves of whole slots that CLUSTER GETSLOTMIGRATIONS still shows after their end. As in Valkey");
+            "finished slot migrations that CLUSTER GETSLOTMIGRATIONS still lists. As in Valkey");
     public static final Setting<String> CLUSTER_CONFIG_FILE = CLUSTER.fixed("cluster-config-file", text(), "nodes.conf",
             "file with the node's identity and what it knows of the cluster; the node alone writes it");
     public static final Setting<Long> CLUSTER_NODE_TIMEOUT = CLUSTER.mutable("cluster-node-timeout", longInteger(0, Long.MAX_VALUE), 15000L,
@@ -248,21 +248,21 @@ public final class Directives {
     public static final Setting<Integer> CLUSTER_PORT = CLUSTER.fixed("cluster-port", integer(0, 65535), 0,
             "port for other nodes; 0 for `port` + 10000, or with `tls-cluster` for `tls-port` + 10000");
     public static final Setting<String> CLUSTER_ANNOUNCE_IP = CLUSTER.mutable("cluster-announce-ip", text(), "",
-            "address or name that clients and nodes are told; empty for the one that they see");
+            "address or name announced to clients and nodes; empty for the address that they see");
     public static final Setting<String> CLUSTER_ANNOUNCE_HOSTNAME = CLUSTER.mutable("cluster-announce-hostname", text("host name", SpecialTypes::hostname), "",
-            "name that clients may be told in place of the address");
+            "host name that can be announced to clients instead of the address");
     public static final Setting<String> CLUSTER_ANNOUNCE_HUMAN_NODENAME = CLUSTER.mutable("cluster-announce-human-nodename", text("name without spaces", SpecialTypes::nodename), "",
-            "name for people, which other nodes keep too");
+            "a readable node name, which other nodes learn too");
     public static final Setting<Integer> CLUSTER_ANNOUNCE_PORT = CLUSTER.mutable("cluster-announce-port", integer(0, 65535), 0,
-            "port that clients are told; 0 for `port`");
+            "port announced to clients; 0 for `port`");
     public static final Setting<Integer> CLUSTER_ANNOUNCE_TLS_PORT = CLUSTER.mutable("cluster-announce-tls-port", integer(0, 65535), 0,
-            "port that clients with TLS are told; 0 for `tls-port`");
+            "TLS port announced to clients; 0 for `tls-port`");
     public static final Setting<Integer> CLUSTER_ANNOUNCE_BUS_PORT = CLUSTER.mutable("cluster-announce-bus-port", integer(0, 65535), 0,
-            "port that nodes are told; 0 for `cluster-port`");
+            "cluster bus port announced to other nodes; 0 for `cluster-port`");
     public static final Setting<Long> CLUSTER_LINK_SENDBUF_LIMIT = CLUSTER.mutable("cluster-link-sendbuf-limit", hugeMemory(), 0L,
             "bytes that may wait on one link of the cluster bus before it is closed; 0 for 128 MiB");
     public static final Setting<String> CLUSTER_PREFERRED_ENDPOINT_TYPE = CLUSTER.mutable("cluster-preferred-endpoint-type", oneOf("ip", "hostname", "unknown-endpoint"), "ip",
-            "what clients are sent to: the address, the name, or the address that they already use");
+            "what redirections contain: the address, the name, or the address that they already use");
     public static final Setting<Boolean> CLUSTER_REQUIRE_FULL_COVERAGE = CLUSTER.mutable("cluster-require-full-coverage", yesNo(), true,
             "refuse all keys while any slot is without an owner");
     public static final Setting<Boolean> CLUSTER_ALLOW_READS_WHEN_DOWN = CLUSTER.mutable("cluster-allow-reads-when-down", yesNo(), false,
@@ -278,13 +278,13 @@ public final class Directives {
     public static final Setting<Integer> CLUSTER_MANUAL_FAILOVER_TIMEOUT = CLUSTER.mutable("cluster-manual-failover-timeout", integer(1, MAX), 5000,
             "milliseconds that CLUSTER FAILOVER may take. As in Valkey");
     public static final Setting<Integer> CLUSTER_BLACKLIST_TTL = CLUSTER.mutable("cluster-blacklist-ttl", integer(0, MAX), 60,
-            "seconds for which a node is not taken back after CLUSTER FORGET. As in Valkey");
+            "seconds for which a node cannot rejoin after CLUSTER FORGET. As in Valkey");
     public static final Setting<Boolean> CLUSTER_ALLOW_REPLICA_MIGRATION = CLUSTER.mutable("cluster-allow-replica-migration", yesNo(), true,
             "a replica may move to a primary that has none");
     public static final Setting<Integer> CLUSTER_MIGRATION_BARRIER = CLUSTER.mutable("cluster-migration-barrier", integer(0, MAX), 1,
             "replicas that a primary must keep when one moves away");
 
-    private static final Topic WATCHING = topic("Watching and debugging");
+    private static final Topic WATCHING = topic("Monitoring and debugging");
 
     public static final Setting<Long> SLOWLOG_SLOWER_THAN = WATCHING.mutable("slowlog-log-slower-than", longInteger(-1, Long.MAX_VALUE), 10000L,
             "microseconds from which a command is noted in SLOWLOG and COMMANDLOG; 0 for all, -1 for none", "commandlog-execution-slower-than");

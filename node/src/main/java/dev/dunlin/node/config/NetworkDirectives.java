@@ -42,7 +42,7 @@ public final class NetworkDirectives {
     public static final Setting<Integer> TLS_PORT = TLS.mutable("tls-port", integer(0, 65535), 0,
             "port for clients with [TLS](tls.md); 0 for none");
     public static final Setting<String> TLS_CERT_FILE = TLS.mutable("tls-cert-file", text(), "",
-            "the node's certificate, followed by those of intermediate authorities");
+            "the node's certificate, followed by those of intermediate CAs");
     public static final Setting<String> TLS_KEY_FILE = TLS.mutable("tls-key-file", text(), "",
             "the key of that certificate");
     public static final Setting<String> TLS_KEY_FILE_PASS = TLS.mutable("tls-key-file-pass", secret(), "",
@@ -54,9 +54,9 @@ public final class NetworkDirectives {
     public static final Setting<String> TLS_CLIENT_KEY_FILE_PASS = TLS.mutable("tls-client-key-file-pass", secret(), "",
             "the passphrase of that key");
     public static final Setting<String> TLS_CA_CERT_FILE = TLS.mutable("tls-ca-cert-file", text(), "",
-            "certificates of the authorities that vouch for clients and other nodes");
+            "certificates of the CAs that sign the certificates of clients and other nodes");
     public static final Setting<String> TLS_CA_CERT_DIR = TLS.mutable("tls-ca-cert-dir", text(), "",
-            "directory with more of them");
+            "directory with more CA certificates");
     public static final Setting<String> TLS_AUTH_CLIENTS = TLS.mutable("tls-auth-clients", oneOf("no", "yes", "optional"), "yes",
             "whether clients must show a certificate; on the cluster bus, nodes always must");
     public static final Setting<String> TLS_AUTH_CLIENTS_USER = TLS.mutable("tls-auth-clients-user", oneOf("cn", "uri", "off"), "off",
@@ -64,7 +64,7 @@ public final class NetworkDirectives {
     public static final Setting<Boolean> TLS_REPLICATION = TLS.mutable("tls-replication", yesNo(), false,
             "whether a replica connects to its primary with TLS");
     public static final Setting<Boolean> TLS_CLUSTER = TLS.mutable("tls-cluster", yesNo(), false,
-            "whether the cluster bus, MIGRATE and moves of slots use TLS; in a cluster, a change needs a restart");
+            "whether the cluster bus, MIGRATE and slot migrations use TLS; in a cluster, a change needs a restart");
     public static final Setting<Integer> TLS_AUTO_RELOAD_INTERVAL = TLS.mutable("tls-auto-reload-interval", integer(0, MAX), 0,
             "seconds between checks for renewed certificates and keys; 0 for never. As in Valkey");
     public static final Setting<String> TLS_PROTOCOLS = TLS.mutable("tls-protocols", text(), "",

@@ -16,11 +16,11 @@ public final class ProcessDirectives {
     public static final Setting<Boolean> DAEMONIZE = PROCESS.fixed("daemonize", yesNo(), false,
             "go to the background, unless systemd supervises the process");
     public static final Setting<String> SUPERVISED = PROCESS.fixed("supervised", oneOf("upstart", "systemd", "auto", "no"), "no",
-            "tell systemd when the process is ready and when it stops; `auto` does if NOTIFY_SOCKET is set. Upstart is told nothing");
+            "notify systemd when the process is ready and when it stops; `auto` does so if NOTIFY_SOCKET is set. Upstart is not notified");
     public static final Setting<String> PID_FILE = PROCESS.fixed("pidfile", text(), "",
             "file with the id of the process; empty for none, or in the background for `/var/run/redis.pid`");
     public static final Setting<List<String>> SHUTDOWN_ON_SIGINT = PROCESS.mutable("shutdown-on-sigint", SpecialTypes.shutdownOptions(), List.of(),
-            "options of SHUTDOWN that SIGINT has");
+            "SHUTDOWN options that apply on SIGINT");
     public static final Setting<String> OOM_SCORE_ADJ = PROCESS.mutable("oom-score-adj", oneOf("no", "yes", "relative", "absolute"), "no",
             "set the score by which Linux chooses a process to kill when memory runs out; `yes` and `relative` add to the inherited one");
     public static final Setting<List<Integer>> OOM_SCORE_ADJ_VALUES = PROCESS.mutable("oom-score-adj-values", SpecialTypes.oomScores(), List.of(0, 200, 800),
@@ -35,15 +35,15 @@ public final class ProcessDirectives {
     public static final Setting<String> LOG_LEVEL = LOG.mutable("loglevel", oneOf("debug", "verbose", "notice", "warning", "nothing"), "notice",
             "the least important messages that are logged");
     public static final Setting<String> LOG_FORMAT = LOG.mutable("log-format", oneOf("legacy", "text", "logfmt", "json"), "legacy",
-            "form of a line; `text` is the same as `legacy`. As in Valkey");
+            "format of a log line; `text` is the same as `legacy`. As in Valkey");
     public static final Setting<String> LOG_TIMESTAMP_FORMAT = LOG.mutable("log-timestamp-format", oneOf("legacy", "iso8601", "milliseconds"), "legacy",
-            "form of its time. As in Valkey");
+            "format of the log's timestamps. As in Valkey");
     public static final Setting<Boolean> SYSLOG_ENABLED = LOG.fixed("syslog-enabled", yesNo(), false,
             "send the log to syslog as well");
     public static final Setting<String> SYSLOG_IDENT = LOG.fixed("syslog-ident", text(), "redis",
-            "name of the program there");
+            "program name in syslog");
     public static final Setting<String> SYSLOG_FACILITY = LOG.fixed("syslog-facility", oneOf("user", "local0", "local1", "local2", "local3", "local4", "local5", "local6", "local7"), "local0",
-            "its facility there");
+            "syslog facility");
     public static final Setting<String> SYSLOG_SOCKET = LOG.fixed("syslog-socket", text(), "/dev/log",
             "datagram socket on which syslog listens. Not in Redis");
     // spotless:on

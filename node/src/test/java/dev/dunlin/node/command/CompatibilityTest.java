@@ -39,16 +39,16 @@ class CompatibilityTest {
                             "`SYNC` and `ASYNC` are the same: keys are gone at once, memory is freed in slices"),
                     Map.entry(
                             "cluster|migrateslots",
-                            "only to nodes of this kind; what has arrived counts in `DBSIZE` and `SCAN` of the target before the move is over"),
+                            "only to Dunlin nodes; keys that have arrived count in `DBSIZE` and `SCAN` of the target before the migration ends"),
                     Map.entry(
                             "dump",
                             "a hash with field TTLs is written as `rdb-format` says, by default for Redis 7.4 and later"),
                     Map.entry(
                             "hexpire",
-                            "an expired field is gone for every command, `HDEL` as well; `HLEN`, `EXISTS` and `TYPE` take account of it until it is removed"),
+                            "an expired field is gone for every command, `HDEL` as well; `HLEN`, `EXISTS` and `TYPE` still count it until it is deleted"),
                     Map.entry(
                             "hsetex",
-                            "replicas get `HSET` and `HPEXPIREAT`, so that one that does not know such times keeps the fields until it is sent `HDEL`; it refuses a transaction that sets such times"),
+                            "replicas get `HSET` and `HPEXPIREAT`, so a replica without field TTLs keeps the fields until it gets `HDEL`; such a replica refuses a transaction that sets field TTLs"),
                     Map.entry(
                             "psync",
                             "a replica that would lose field TTLs is refused a full sync; see [field TTLs](from-redis.md#field-ttls)"),
@@ -57,7 +57,7 @@ class CompatibilityTest {
                             "the same as `DEL`, which frees large values in slices as well"),
                     Map.entry(
                             "xinfo|stream",
-                            "`radix-tree-nodes` is one more than `radix-tree-keys`: the index is another tree"));
+                            "`radix-tree-nodes` is one more than `radix-tree-keys`: Dunlin's index is not a radix tree"));
 
     @Test
     void givenTheCommandTables_whenCompared_thenThePageSaysWhatIsThere() throws IOException {
@@ -85,14 +85,13 @@ class CompatibilityTest {
         lines.add("# Which of Redis's commands a node has");
         lines.add("");
         lines.add(
-                "Written by a test from the command tables of both; what is there has the name, arity,");
+                "A test generates this page from both command tables. A supported command has the name, arity,");
         lines.add(
                 "flags, keys and ACL categories of Redis's own row, and answers as Redis does unless a");
-        lines.add(
-                "note says otherwise. A command that is not there answers the standard error for unknown");
+        lines.add("note says otherwise. A missing command returns the standard error for unknown");
         lines.add("commands. Where Redis 7.2 differs from 7.0, a node does as 7.2 does.");
         lines.add("");
-        lines.add("| group | there | missing |");
+        lines.add("| group | supported | missing |");
         lines.add("|---|---|---|");
         groups.forEach((group, commands) -> {
             var missing = new TreeSet<>(commands.keySet());

@@ -17,7 +17,7 @@ class ConfigurationPageTest {
             """
             # Configuration
 
-            A node takes Redis's directives from a file, from its arguments, or both; the last one counts.
+            A node takes Redis's directives from a file, from its arguments, or both; the last value wins.
 
             ```sh
             ./dunlin-node /etc/redis/redis.conf --port 6380 --maxmemory 4gb
@@ -26,17 +26,17 @@ class ConfigurationPageTest {
             ```
 
             Numbers of bytes may have a unit: `1k` is 1,000 bytes, `1kb` is 1,024; likewise `m`, `mb`, `g`, `gb`. A file may `include` others, has up to 16 MB,
-            and ends the start with the number of the line if a directive is unknown or has a wrong value. `loadmodule` is refused. For `user` and
+            and is refused with a line number if a directive is unknown or has an invalid value. `loadmodule` is refused. For `user` and
             `rename-command`, see [Users and passwords](security.md).
 
-            Three settings of the process are not directives:
+            These settings of the process are not directives:
 
             | | default | |
             |---|---|---|
-            | `--nodes N` | 1 | run N nodes in one process, on ports that follow each other, with a directory for each |
+            | `--nodes N` | 1 | run N nodes in one process, on consecutive ports, with a directory for each |
             | `DUNLIN_HEAP` | a quarter of the memory, from `256m` to `8g` | limit of the Java heap, for scripts and the state of clients; data is not in it |
-            | `DUNLIN_DIRECT` | `4g` | most memory for buffers of clients, replicas and files |
-            | `DUNLIN_WARM_UP_MS` | `1500` or `1800` | how long the code is exercised at a start: 1.5 s before a node that stands alone serves, 1.8 s while any other loads and joins |
+            | `DUNLIN_DIRECT` | `4g` | limit of the memory for the buffers of clients, replicas and files |
+            | `DUNLIN_WARM_UP_MS` | `1500` or `1800` | milliseconds of JIT warm-up at startup: 1500 before a standalone node serves, 1800 while any other node loads its data and joins |
 
             ## Directives
 
@@ -59,7 +59,7 @@ class ConfigurationPageTest {
                 ## Accepted without effect
 
                 A node checks, shows and keeps these, so that a redis.conf works as it is, but they change nothing. The log names each one that is set to
-                something other than its default, once, with the reason. Where ignoring a value would leave a door open, it is refused.
+                something other than its default, once, with the reason. A value is refused if ignoring it would weaken security.
 
                 | directives | why |
                 |---|---|
