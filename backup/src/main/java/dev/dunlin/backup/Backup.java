@@ -45,7 +45,7 @@ public final class Backup {
             throw new BackupException(
                     BackupException.Kind.USAGE,
                     store.address("") + " is a backup itself",
-                    "name the folder above it");
+                    "name its parent directory");
         }
         // A connection that fails from the start is not worth a second attempt.
         servers.withRetries(progress, servers::shards);
@@ -58,7 +58,7 @@ public final class Backup {
             progress.note(
                     "warning: "
                             + e.getMessage()
-                            + "; trying once more, by way of the nodes' disks");
+                            + "; retrying once, with snapshots that the nodes first save to disk");
             return attempt(servers, ClusterSnapshot.Content.SAVED_DATA, store, progress);
         }
     }

@@ -75,7 +75,7 @@ public final class Catalog {
                                 + newest.address()
                                 + (newest.isComplete()
                                         ? ", is empty or damaged"
-                                        : ", is incomplete: it was cut short or is still being written"),
+                                        : ", is incomplete: it was interrupted or is still being written"),
                         "name the newest one with data: " + older.address());
             }
         }

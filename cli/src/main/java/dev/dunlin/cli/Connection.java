@@ -225,7 +225,7 @@ public final class Connection implements AutoCloseable {
         if (code == Status.Code.DEADLINE_EXCEEDED) {
             return new CliException(
                     ExitCode.TIMED_OUT,
-                    "the control plane at " + name + " gives no answer in time",
+                    "the control plane at " + name + " did not answer in time",
                     "not known",
                     "clusterctl workflow list");
         }

@@ -34,12 +34,14 @@ final class TlsErrors {
             return error(
                     ExitCode.DENIED,
                     who + " has a certificate that is not trusted: " + rootText(cause),
-                    "name its authority with --tls-ca FILE; renew the certificate if it has expired");
+                    "give its CA certificate with --tls-ca FILE; renew the certificate if it has expired");
         }
         if (has(cause, CertificateException.class)) {
             return error(
                     ExitCode.DENIED,
-                    who + " has a certificate that does not fit: " + rootText(cause),
+                    who
+                            + " has a certificate that is not valid for this connection: "
+                            + rootText(cause),
                     "add --tls-server-name NAME with a name that the certificate has");
         }
         String text = (status.getDescription() + " " + rootText(cause)).toLowerCase(Locale.ROOT);
@@ -57,7 +59,7 @@ final class TlsErrors {
                     ExitCode.UNREACHABLE,
                     "no control plane answers at " + server + ": the connection was closed",
                     tls
-                            ? "if it runs and wants one, " + certificate
+                            ? "if it runs and requires a client certificate, " + certificate
                             : "if it runs and uses TLS, add --tls-ca FILE; otherwise check whether another program has that port");
         }
         return Optional.empty();

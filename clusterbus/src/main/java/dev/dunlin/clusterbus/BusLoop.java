@@ -277,7 +277,7 @@ final class BusLoop {
         try {
             host.busFailed(cause);
         } catch (RuntimeException alsoBroken) {
-            LOG.error("host failed to hear of it", alsoBroken);
+            LOG.error("cannot notify the node that the cluster bus stopped", alsoBroken);
         }
     }
 

@@ -51,7 +51,7 @@ record GrpcListener(
     /// Throws [IOException] when the files of tokens or certificates are unusable.
     static GrpcListener of(Options options, Renewals renewals) throws IOException {
         if (options.listen().isUnresolved()) {
-            throw new IOException("the host of --listen is unknown");
+            throw new IOException("the host of --listen cannot be resolved");
         }
         var builder =
                 NettyServerBuilder.forAddress(options.listen())
@@ -95,10 +95,10 @@ record GrpcListener(
     private static void warn(Options options, AccessRules rules) {
         if (rules.remote().includes(Role.OPERATOR) && !options.wantsCertificates()) {
             LOG.warn(
-                    "everybody who reaches the port can change the cluster; --token-file or --tls-client-ca closes it");
+                    "anyone who can reach the port can change the cluster; require authentication with --token-file or --tls-client-ca");
         } else if (rules.tokens() == null && rules.remote() == Role.NONE) {
             LOG.warn(
-                    "calls from other machines are refused; --token-file or --tls-client-ca lets them in");
+                    "calls from other machines are refused; allow them with --token-file or --tls-client-ca");
         } else if (rules.tokens() != null && options.tls() == null) {
             LOG.warn("tokens cross the network unencrypted; --tls-cert and --tls-key protect them");
         }

@@ -104,18 +104,18 @@ public record Options(
                 Role.parse(word)
                         .orElseThrow(() ->
                                 new IllegalArgumentException(
-                                        "--anonymous-role wants none, viewer, operator or admin, not "
+                                        "--anonymous-role must be none, viewer, operator or admin, not "
                                                 + word));
         if (role == Role.NONE && flags.tokenFile == null) {
             throw new IllegalArgumentException(
-                    "--anonymous-role none needs --token-file, or nobody could call");
+                    "--anonymous-role none needs --token-file, or every call would be denied");
         }
         return role;
     }
 
     private static String logFormat(String word) {
         if (!word.equals("text") && !word.equals("json")) {
-            throw new IllegalArgumentException("--log-format wants text or json, not " + word);
+            throw new IllegalArgumentException("--log-format must be text or json, not " + word);
         }
         return word;
     }

@@ -185,6 +185,6 @@ public final class FileInput implements Input {
         return new BackupException(
                 BackupException.Kind.DAMAGED,
                 "cannot import " + file + ": " + why,
-                "take another copy; dunlin-node check-rdb and check-aof tell more");
+                "use another copy; dunlin-node check-rdb and check-aof show details");
     }
 }

@@ -210,7 +210,7 @@ public final class LiveImport {
             if (since(movedNs).compareTo(STALL_MAX) > 0) {
                 throw new BackupException(
                         BackupException.Kind.FAILED,
-                        "the writes of the source have stopped arriving",
+                        "the replication stream from the source has stopped",
                         "see the log of the source");
             }
             if (since(beganNs).compareTo(IN_SYNC_DELAY_MAX) > 0) {

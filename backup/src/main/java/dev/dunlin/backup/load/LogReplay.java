@@ -115,7 +115,7 @@ final class LogReplay {
 
     private void wholeDatabase(int selected, List<byte[]> command) throws IOException {
         if (!pass.alone()) {
-            throw refused(command, "would also hit keys that came from elsewhere");
+            throw refused(command, "would also affect keys that did not come from this source");
         }
         out.sendToAll(selected, command);
     }

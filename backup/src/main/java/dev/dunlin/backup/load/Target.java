@@ -95,7 +95,7 @@ final class Target {
                         "start the target with "
                                 + (cluster ? "cluster-databases " : "databases ")
                                 + (database + 1L)
-                                + " or more, or take one database with --database N");
+                                + " or more, or select one database with --database N");
             }
         }
         databases.add(database);
@@ -110,7 +110,7 @@ final class Target {
             throw new BackupException(
                     BackupException.Kind.PRECONDITION,
                     "the data needs the command " + name + ", which the target does not have",
-                    "take a newer target; if it is a command of a module, --skip-modules leaves it out");
+                    "use a newer target; if it is a command of a module, --skip-modules leaves it out");
         }
     }
 

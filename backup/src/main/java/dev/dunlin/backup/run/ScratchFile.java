@@ -35,7 +35,7 @@ public final class ScratchFile implements Closeable {
         return new BackupException(
                 BackupException.Kind.FAILED,
                 "cannot write a temporary file in " + folder + ": " + cause,
-                "set TMPDIR to a folder with room");
+                "set TMPDIR to a directory with free space");
     }
 
     public void write(long position, byte[] bytes, int index, int count) throws IOException {

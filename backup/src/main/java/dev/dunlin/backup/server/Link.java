@@ -102,7 +102,7 @@ public final class Link implements Closeable {
                     new BackupException(
                             BackupException.Kind.UNSETTLED,
                             text,
-                            "try again when clusterctl check finds nothing and no slots move");
+                            "try again when clusterctl check finds nothing and no slot migration is running");
             case "OOM" ->
                     new BackupException(
                             BackupException.Kind.FAILED, text, "raise maxmemory, or add shards");

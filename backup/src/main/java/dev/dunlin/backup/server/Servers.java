@@ -121,7 +121,7 @@ public final class Servers implements Closeable {
             throw new BackupException(
                     BackupException.Kind.USAGE,
                     seed + " is a Sentinel, which has no data",
-                    "name the primary; SENTINEL GET-MASTER-ADDR-BY-NAME tells its address");
+                    "name the primary; SENTINEL GET-MASTER-ADDR-BY-NAME returns its address");
         }
         if (info.number("cluster_enabled") == 0) {
             return List.of(shard(seed, info, SlotSet.ALL));
@@ -198,7 +198,7 @@ public final class Servers implements Closeable {
             throw unsettled(
                     "slot "
                             + own.openSlots().getFirst().slot()
-                            + " is being moved key by key at "
+                            + " is being migrated key by key at "
                             + address);
         }
         if (!link.call("CLUSTER", "INFO").toString().contains("cluster_state:ok")) {
@@ -219,7 +219,7 @@ public final class Servers implements Closeable {
         return new BackupException(
                 BackupException.Kind.UNSETTLED,
                 what,
-                "try again when clusterctl check finds nothing and no slots move");
+                "try again when clusterctl check finds nothing and no slot migration is running");
     }
 
     /// {@return the result of the first attempt that finds the cluster at rest}

@@ -108,7 +108,7 @@ public final class DirectoryStore implements Store {
                     throw new BackupException(
                             BackupException.Kind.FAILED,
                             "cannot write " + address(path) + ": " + e.getMessage(),
-                            "make room there, or take another place");
+                            "free disk space there, or use another directory");
                 }
             }
 

@@ -39,7 +39,7 @@ public final class S3Store implements Store {
         if (!parts.matches()) {
             throw new BackupException(
                     BackupException.Kind.USAGE,
-                    "the place is neither a folder nor a bucket",
+                    "the place is neither a directory nor a bucket",
                     "write it like s3://BUCKET/PREFIX, and name the server with --s3-endpoint");
         }
         this.bucket = parts.group(1);
@@ -152,7 +152,7 @@ public final class S3Store implements Store {
                         new BackupException(
                                 BackupException.Kind.DENIED,
                                 text,
-                                "check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and their rights");
+                                "check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and their permissions");
                 case 404 ->
                         new BackupException(
                                 BackupException.Kind.NOT_FOUND,
@@ -162,13 +162,13 @@ public final class S3Store implements Store {
                         new BackupException(
                                 BackupException.Kind.FAILED,
                                 text,
-                                "check AWS_REGION and --s3-endpoint, and that the store is well and has room");
+                                "check AWS_REGION and --s3-endpoint, and that the store is healthy and has free space");
             };
         } catch (SdkException | UncheckedIOException e) {
             throw new BackupException(
                     BackupException.Kind.FAILED,
                     what + e.getMessage(),
-                    "check --s3-endpoint; for a private authority, set AWS_CA_BUNDLE");
+                    "check --s3-endpoint; for a private CA, set AWS_CA_BUNDLE");
         }
     }
 

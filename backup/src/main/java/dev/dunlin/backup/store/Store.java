@@ -42,7 +42,7 @@ public interface Store extends Closeable {
             throw new BackupException(
                     BackupException.Kind.USAGE,
                     address(folder) + " has more than " + ENTRIES_MAX + " entries",
-                    "give backups a place of their own");
+                    "use a directory or prefix that holds only backups");
         }
     }
 }

@@ -19,9 +19,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "add-node",
         description = {
-            "Let an empty node join.",
+            "Add an empty node to the cluster.",
             "Without an address, a new node of the local cluster is started on the next free port.",
-            "Asks only when slots move as well (--rebalance)."
+            "Asks for confirmation only with --rebalance, which migrates slots."
         },
         footer = {
             "",
@@ -44,7 +44,7 @@ final class AddNodeCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "HOST:PORT",
             defaultValue = "",
-            description = "The node that shall join. Default: start a new local one.")
+            description = "The node to add. Default: start a new local one.")
     String address = "";
 
     @Option(names = "--replica", description = "Join as a replica.")

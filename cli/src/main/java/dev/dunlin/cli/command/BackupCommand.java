@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 /// `clusterctl backup`.
 @Command(
         name = "backup",
-        description = "Copy all data to a folder or an S3 bucket while clients go on.",
+        description = "Back up a running cluster to a directory or an S3 bucket.",
         footer = {
             "",
             "Examples:",
@@ -50,7 +50,7 @@ final class BackupCommand implements Callable<Integer> {
 
     @Option(
             names = "--verify",
-            description = "Only compare the checksums of the newest backup, or of PLACE/NAME.")
+            description = "Only verify the checksums of the newest backup, or of PLACE/NAME.")
     boolean verify;
 
     @Mixin DataOptions cluster = new DataOptions();
@@ -68,7 +68,8 @@ final class BackupCommand implements Callable<Integer> {
         }
         if ((list && verify) || ((list || verify) && prunes())) {
             throw CliException.usage(
-                    "--list, --verify and --keep exclude each other", "clusterctl backup --help");
+                    "--list, --verify and --keep are mutually exclusive",
+                    "clusterctl backup --help");
         }
         return new DataRun(session.terminal()).run(cluster.output, this::work);
     }

@@ -86,7 +86,7 @@ final class ChangeFlow {
             session.print(format, PlanView.render(plan), Document.of(plan));
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
-                    "the plan was not carried out: nobody is there to say yes",
+                    "the plan was not carried out: it needs confirmation, and there is no terminal",
                     "nothing was changed",
                     commandWithYes);
         }

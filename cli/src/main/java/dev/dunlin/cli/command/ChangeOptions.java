@@ -10,25 +10,26 @@ class ChangeOptions {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do it without asking. Needed when nobody is there to answer.")
+            description = "Do not ask for confirmation. Required without a terminal.")
     boolean yes;
 
     @Option(
             names = "--detach",
-            description = "Start the work, print its id and return; see clusterctl workflow watch.")
+            description =
+                    "Start the workflow, print its id and return; see clusterctl workflow watch.")
     boolean detach;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            description = "Stop waiting after this time (exit 6); the work goes on.")
+            description = "Stop waiting after this time (exit 6); the workflow continues.")
     int timeoutSeconds;
 
     @Option(
             names = "--reason",
             paramLabel = "TEXT",
             defaultValue = "",
-            description = "Why; kept with the workflow.")
+            description = "Reason for the change; stored with the workflow.")
     String reason = "";
 
     /// {@return how fast slots may move, 0 for no limit}

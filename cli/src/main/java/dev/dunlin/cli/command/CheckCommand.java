@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "check",
         aliases = "doctor",
-        description = "Ask every node and say what is wrong, and what to do about it.",
+        description = "Check every node, and report each problem with its fix.",
         footer = {
             "",
             "Exit status: 0 when healthy, 5 when something was found that --fail-on names.",

@@ -26,12 +26,12 @@ public final class Commands {
                 "Start here:",
                 "  clusterctl up                        a cluster of six nodes on this machine",
                 "  clusterctl status --watch            see it live",
-                "  clusterctl add-node --rebalance      let it grow under load",
-                "  clusterctl COMMAND --help            every command explains itself",
+                "  clusterctl add-node --rebalance      add a shard under load",
+                "  clusterctl COMMAND --help            options and examples of a command",
                 "",
                 "Exit status: 0 done, 1 failed, 2 usage, 3 not found, 4 precondition or stale",
                 "  plan, 5 findings, 6 timed out, 7 access denied, 8 cancelled,",
-                "  9 no control plane, 10 needs a yes, 130 Ctrl-C"
+                "  9 no control plane, 10 needs confirmation, 130 Ctrl-C"
             })
     static final class Root {}
 
@@ -75,9 +75,10 @@ public final class Commands {
             if (System.getenv("DUNLIN_DEBUG") != null) {
                 throw exception;
             }
-            terminal.err().println("error: this should not happen: " + exception);
+            terminal.err().println("error: internal error: " + exception);
             terminal.err()
-                    .println("  next: the same with DUNLIN_DEBUG=1 shows where; please report it");
+                    .println(
+                            "  next: run it again with DUNLIN_DEBUG=1 for a stack trace; please report it");
             return ExitCode.FAILED.status();
         });
         root.setParameterExceptionHandler((mistake, typed) -> {
@@ -131,7 +132,7 @@ public final class Commands {
                 .addOption(
                         CommandLine.Model.OptionSpec.builder("-h", "--help")
                                 .usageHelp(true)
-                                .description("Explain the command.")
+                                .description("Show this help.")
                                 .build());
         line.getCommandSpec().usageMessage().sortOptions(false).sortSynopsis(false);
         line.getCommandSpec().usageMessage().abbreviateSynopsis(true);

@@ -21,28 +21,30 @@ final class CredentialOptions {
             names = "--token-file",
             paramLabel = "FILE",
             description =
-                    "Holds the token for the control plane. Default: $DUNLIN_TOKEN_FILE, else the token in $DUNLIN_TOKEN.")
+                    "File with the token for the control plane. Default: $DUNLIN_TOKEN_FILE, else the token in $DUNLIN_TOKEN.")
     @Nullable Path tokenFile;
 
-    @Option(names = "--tls", description = "Use TLS and trust the system's authorities.")
+    @Option(
+            names = "--tls",
+            description = "Use TLS and trust the system's certificate authorities (CAs).")
     boolean tls;
 
     @Option(
             names = "--tls-ca",
             paramLabel = "FILE",
-            description = "Use TLS and trust these authorities. Default: $DUNLIN_TLS_CA.")
+            description = "Use TLS and trust these CAs. Default: $DUNLIN_TLS_CA.")
     @Nullable Path ca;
 
     @Option(
             names = "--tls-cert",
             paramLabel = "FILE",
-            description = "Certificate to show to the control plane. Default: $DUNLIN_TLS_CERT.")
+            description = "Client certificate for the control plane. Default: $DUNLIN_TLS_CERT.")
     @Nullable Path certificate;
 
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
-            description = "Its key. Default: $DUNLIN_TLS_KEY.")
+            description = "Its private key. Default: $DUNLIN_TLS_KEY.")
     @Nullable Path key;
 
     @Option(

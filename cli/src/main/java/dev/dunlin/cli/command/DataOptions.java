@@ -31,7 +31,7 @@ final class DataOptions extends LocalOptions {
             paramLabel = "SECONDS",
             defaultValue = "30",
             description =
-                    "How long to wait for nodes that are down and slots that move. Default: ${DEFAULT-VALUE}.")
+                    "How long to wait for nodes that are down and for slot migrations. Default: ${DEFAULT-VALUE}.")
     int waitSeconds;
 
     @Mixin PasswordOptions password = new PasswordOptions();

@@ -48,7 +48,7 @@ final class DownCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             defaultValue = "600",
             description =
-                    "Stop waiting after this time (exit 6); nodes go on saving. Default: ${DEFAULT-VALUE}.")
+                    "Stop waiting after this time (exit 6); nodes continue saving. Default: ${DEFAULT-VALUE}.")
     int timeoutSeconds = 600;
 
     @Option(
@@ -131,7 +131,7 @@ final class DownCommand implements Callable<Integer> {
                 String.join(", ", running) + " did not stop in time",
                 "each ends as soon as it has saved its data; "
                         + directory.resolve(first).resolve(first + ".log")
-                        + " says what it does",
+                        + " shows its progress",
                 "clusterctl down, to wait again (--force kills them: what is not saved is lost)");
     }
 
@@ -143,7 +143,7 @@ final class DownCommand implements Callable<Integer> {
         if (!agreed) {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
-                    "the data was not deleted: nobody said yes",
+                    "the data was not deleted: it was not confirmed",
                     "nothing was stopped",
                     "clusterctl down --wipe --yes");
         }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         name = "failover",
         description = {
             "Make a replica the primary of its shard.",
-            "Planned, it waits until the replica has every write: nothing is lost."
+            "Without --force it waits until the replica has every write, so nothing is lost."
         },
         footer = {
             "",
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "  clusterctl failover 127.0.0.1:7001   its most advanced replica takes over",
             "  clusterctl failover 127.0.0.1:7004   this replica takes over",
             "  clusterctl failover 127.0.0.1:7004 --force --accept-data-loss",
-            "        when the primary is down: writes it did not pass on are lost"
+            "        when the primary is down: unreplicated writes are lost"
         })
 final class FailoverCommand implements Callable<Integer> {
     private final Session session;
@@ -36,7 +36,7 @@ final class FailoverCommand implements Callable<Integer> {
             description = "A primary, or the replica to promote: HOST:PORT or id.")
     String node = "";
 
-    @Option(names = "--force", description = "Do not ask the primary.")
+    @Option(names = "--force", description = "Do not coordinate with the primary.")
     boolean force;
 
     @Option(

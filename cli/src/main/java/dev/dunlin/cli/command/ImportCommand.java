@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /// `clusterctl import`.
 @Command(
         name = "import",
-        description = "Take over the data of Redis or Valkey, from files or while it runs.",
+        description = "Import data from Redis or Valkey: from files or a running server.",
         footer = {
             "",
             "Examples:",
@@ -38,7 +38,7 @@ final class ImportCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
             description =
-                    "An RDB file, an append-only file or its folder; of a cluster, one for each shard.")
+                    "An RDB file, an append-only file or its directory. For a cluster, give one per shard.")
     List<Path> files = new ArrayList<>();
 
     @Mixin SourceOptions source = new SourceOptions();
@@ -47,7 +47,7 @@ final class ImportCommand implements Callable<Integer> {
 
     @Option(
             names = "--release-times",
-            description = "Only let the keys expire that a failed import has left.")
+            description = "Only restore the TTLs of the keys that a failed import has left.")
     boolean releaseTimes;
 
     @Mixin DataOptions cluster = new DataOptions();

@@ -9,7 +9,7 @@ final class MigrationOptions extends ChangeOptions {
             names = "--slots-per-second",
             paramLabel = "N",
             description =
-                    "Move no faster than this. Default: no limit. See clusterctl workflow limit.")
+                    "Migrate at most this many slots per second. Default: no limit. See clusterctl workflow limit.")
     int slotsPerSecond;
 
     @Override

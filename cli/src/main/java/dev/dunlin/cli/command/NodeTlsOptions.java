@@ -14,20 +14,19 @@ final class NodeTlsOptions {
     @Option(
             names = "--node-tls-ca",
             paramLabel = "FILE",
-            description =
-                    "With --seed: use TLS and trust these authorities. Default: $DUNLIN_NODE_TLS_CA.")
+            description = "With --seed: use TLS and trust these CAs. Default: $DUNLIN_NODE_TLS_CA.")
     @Nullable Path ca;
 
     @Option(
             names = "--node-tls-cert",
             paramLabel = "FILE",
-            description = "Certificate to show to the nodes. Default: $DUNLIN_NODE_TLS_CERT.")
+            description = "Client certificate for the nodes. Default: $DUNLIN_NODE_TLS_CERT.")
     @Nullable Path certificate;
 
     @Option(
             names = "--node-tls-key",
             paramLabel = "FILE",
-            description = "Its key. Default: $DUNLIN_NODE_TLS_KEY.")
+            description = "Its private key. Default: $DUNLIN_NODE_TLS_KEY.")
     @Nullable Path key;
 
     /// {@return whether one of the options was given}
@@ -49,7 +48,7 @@ final class NodeTlsOptions {
                 return null;
             }
             throw CliException.usage(
-                    "TLS needs the authority that signed the nodes' certificates",
+                    "TLS needs the CA that signed the nodes' certificates",
                     "add --node-tls-ca FILE");
         }
         try {

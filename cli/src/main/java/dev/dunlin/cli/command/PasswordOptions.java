@@ -18,7 +18,7 @@ final class PasswordOptions {
             names = "--password-file",
             paramLabel = "FILE",
             description =
-                    "Holds the nodes' password; further lines are tried in turn. Default: $DUNLIN_PASSWORD, else"
+                    "File with the nodes' password; further lines are tried in turn. Default: $DUNLIN_PASSWORD, else"
                             + " $REDISCLI_AUTH.")
     @Nullable Path file;
 
@@ -28,7 +28,8 @@ final class PasswordOptions {
     @Option(
             names = "--user",
             paramLabel = "NAME",
-            description = "Whose password it is. Default: $DUNLIN_USER, else the user \"default\".")
+            description =
+                    "ACL user for the nodes. Default: $DUNLIN_USER, else the user \"default\".")
     @Nullable String user;
 
     /// {@return whether one of the options was given}
@@ -70,7 +71,7 @@ final class PasswordOptions {
                     .orElseThrow(() ->
                             new CliException(
                                     ExitCode.USAGE,
-                                    "nobody is there to type the password",
+                                    "cannot ask for the password without a terminal",
                                     "nothing was changed",
                                     "clusterctl COMMAND --password-file FILE, or set DUNLIN_PASSWORD"));
         }

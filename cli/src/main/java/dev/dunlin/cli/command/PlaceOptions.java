@@ -17,7 +17,7 @@ final class PlaceOptions {
     @Parameters(
             paramLabel = "PLACE",
             description =
-                    "A folder, or s3://BUCKET/PREFIX with $AWS_ACCESS_KEY_ID, $AWS_SECRET_ACCESS_KEY and $AWS_REGION.")
+                    "A directory, or s3://BUCKET/PREFIX with $AWS_ACCESS_KEY_ID, $AWS_SECRET_ACCESS_KEY and $AWS_REGION.")
     String place = "";
 
     @Option(
@@ -40,8 +40,8 @@ final class PlaceOptions {
             throw CliException.usage(
                     place.isEmpty()
                             ? "PLACE is empty"
-                            : "--s3-endpoint is for a bucket, and " + place + " is a folder",
-                    "name a folder, or s3://BUCKET/PREFIX");
+                            : "--s3-endpoint is for a bucket, and " + place + " is a directory",
+                    "name a directory, or s3://BUCKET/PREFIX");
         }
         return new DirectoryStore(environment.workingDirectory().resolve(place));
     }

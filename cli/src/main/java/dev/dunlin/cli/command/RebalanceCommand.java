@@ -38,7 +38,7 @@ final class RebalanceCommand implements Callable<Integer> {
     @Option(
             names = "--weight",
             paramLabel = "NODE=W",
-            description = "Share relative to the others, which have 1. May be repeated.")
+            description = "Weight of a primary; the default weight is 1. May be repeated.")
     Map<String, Double> weights = new LinkedHashMap<>();
 
     @Option(

@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
         name = "remove-node",
         aliases = "del-node",
         description = {
-            "Take a node out of the cluster without losing anything.",
-            "Its slots move to the others, its replicas follow another primary, everybody forgets it.",
+            "Remove a node from the cluster without losing data.",
+            "Its slots migrate to the other primaries, and its replicas follow another primary. Then all nodes forget it.",
             "A node that clusterctl started is stopped, and its directory deleted."
         },
         footer = {

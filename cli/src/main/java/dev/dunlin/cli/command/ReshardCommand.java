@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 /// `clusterctl reshard`.
 @Command(
         name = "reshard",
-        description = "Move slots, with their keys, to one primary while clients go on.",
+        description = "Migrate slots and their keys to one primary, without downtime.",
         footer = {
             "",
             "A NODE is HOST:PORT, an id, or the first characters of an id (at least four).",
@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
             "        4096 slots, taken from every other primary in proportion",
             "  clusterctl reshard --from HOST:7001 --to HOST:7002 --count 9 --dry-run",
             "  clusterctl reshard --to 127.0.0.1:7002 --slots 0-99,5461",
-            "        exactly these slots; also finishes a slot that was left half moved"
+            "        exactly these slots; also finishes an interrupted migration"
         })
 final class ReshardCommand implements Callable<Integer> {
     private static final int SLOT_MAX = 16_383;
@@ -53,7 +53,7 @@ final class ReshardCommand implements Callable<Integer> {
             description = "The primary that gets the slots.")
     String to = "";
 
-    @Option(names = "--count", paramLabel = "N", description = "How many slots to move.")
+    @Option(names = "--count", paramLabel = "N", description = "How many slots to migrate.")
     int count;
 
     @Option(
@@ -74,7 +74,7 @@ final class ReshardCommand implements Callable<Integer> {
         if ((count == 0) == slots.isEmpty()) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "say either --count N or --slots RANGES",
+                    "give either --count N or --slots RANGES",
                     "",
                     "clusterctl reshard --help");
         }

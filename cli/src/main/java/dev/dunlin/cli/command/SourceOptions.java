@@ -17,37 +17,39 @@ final class SourceOptions {
             description = "A running server, or any node of a running cluster.")
     @Nullable String address;
 
-    @Option(names = "--follow", description = "Go on copying its writes, until Ctrl-C or SIGTERM.")
+    @Option(
+            names = "--follow",
+            description = "Keep replicating its writes until Ctrl-C or SIGTERM.")
     boolean follow;
 
     @Option(
             names = "--until-quiet",
             paramLabel = "SECONDS",
-            description = "Follow, and end when there has been no write for so long.")
+            description = "Follow, and stop after this many seconds without a write.")
     @Nullable Integer quietSeconds;
 
     @Option(
             names = "--from-password-file",
             paramLabel = "FILE",
-            description = "Holds its password. Default: $DUNLIN_FROM_PASSWORD.")
+            description = "File with the source's password. Default: $DUNLIN_FROM_PASSWORD.")
     @Nullable Path passwordFile;
 
-    @Option(names = "--from-user", paramLabel = "NAME", description = "Whose password that is.")
+    @Option(names = "--from-user", paramLabel = "NAME", description = "ACL user for the source.")
     String user = "";
 
     @Option(
             names = "--from-tls-ca",
             paramLabel = "FILE",
-            description = "Use TLS to it, and trust these authorities.")
+            description = "Connect to the source with TLS, and trust these CAs.")
     @Nullable Path ca;
 
     @Option(
             names = "--from-tls-cert",
             paramLabel = "FILE",
-            description = "Certificate to show to it.")
+            description = "Client certificate for the source.")
     @Nullable Path certificate;
 
-    @Option(names = "--from-tls-key", paramLabel = "FILE", description = "Its key.")
+    @Option(names = "--from-tls-key", paramLabel = "FILE", description = "Its private key.")
     @Nullable Path key;
 
     boolean follows() {
@@ -57,7 +59,7 @@ final class SourceOptions {
     NodeLogin login(Environment environment) {
         if (ca == null && (certificate != null || key != null)) {
             throw CliException.usage(
-                    "TLS needs the authority that signed the source's certificate",
+                    "TLS needs the CA that signed the source's certificate",
                     "add --from-tls-ca FILE");
         }
         return new NodeLogin(

@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Examples:",
-            "  clusterctl status                    one look",
-            "  clusterctl status --watch            keep looking; Ctrl-C ends it",
+            "  clusterctl status                    show it once",
+            "  clusterctl status --watch            refresh until Ctrl-C",
             "  clusterctl status -o json | jq -r '.status.nodes[].address'",
             "  clusterctl status --seed 10.0.0.5:6379   without a control plane"
         })
@@ -42,7 +42,7 @@ final class StatusCommand implements Callable<Integer> {
             names = "--interval",
             paramLabel = "SECONDS",
             defaultValue = "1",
-            description = "How often to look while watching. Default: ${DEFAULT-VALUE}.")
+            description = "Polling interval of --watch. Default: ${DEFAULT-VALUE}.")
     double intervalSeconds = 1;
 
     @Mixin CommonOptions common = new CommonOptions();

@@ -37,7 +37,7 @@ final class TargetOptions {
     @Option(
             names = "--database",
             paramLabel = "N",
-            description = "Take only this database, and put it into database 0.")
+            description = "Load only this database, into database 0.")
     @Nullable Integer database;
 
     @Option(
@@ -52,7 +52,7 @@ final class TargetOptions {
 
     Load load(Session session, DataOptions cluster, DataRun run) throws IOException {
         if (flush && merge) {
-            throw CliException.usage("--flush and --merge exclude each other", "leave one out");
+            throw CliException.usage("--flush and --merge are mutually exclusive", "leave one out");
         }
         if (database != null && database < 0) {
             throw CliException.usage("databases are numbered from 0", "--database 0");
@@ -78,7 +78,7 @@ final class TargetOptions {
                         && run.ask(() -> terminal.confirm("Delete " + toDelete + "?")))) {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
-                    "nobody has agreed to delete " + toDelete,
+                    "confirmation is needed to delete " + toDelete,
                     "nothing was changed",
                     "the same with --yes");
         }

@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
         name = "up",
         description = {
             "Start a cluster on this machine and wait until it serves.",
-            "Asks nothing. A cluster that exists keeps its nodes and slots; only what is down is started."
+            "An existing cluster keeps its nodes and slots: only stopped processes are started."
         },
         footer = {
             "",
@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
             "                                       7001-7006, the control plane on 7000",
             "  clusterctl up --shards 4 --replicas 2 --port-base 7101",
             "  clusterctl up --in-process           all nodes in one process",
-            "  clusterctl up --ask-password         a new cluster whose nodes want a password",
+            "  clusterctl up --ask-password         a new cluster that requires a password",
             "",
             "Then:",
             "  redis-cli -c -p 7001",
@@ -90,7 +90,7 @@ final class UpCommand implements Callable<Integer> {
             names = "--node-timeout",
             paramLabel = "MS",
             description =
-                    "After so long without an answer a node counts as failing. Default: 5000.")
+                    "Time without an answer after which a node counts as failing. Default: 5000.")
     @Nullable Long nodeTimeoutMs;
 
     @Option(names = "--in-process", description = "Run all nodes in one process.")

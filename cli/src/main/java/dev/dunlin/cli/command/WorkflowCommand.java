@@ -27,14 +27,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "workflow",
         aliases = "wf",
-        description = "See, follow, stop or go on with work that was started.",
+        description = "List, watch, cancel, retry or throttle workflows.",
         footer = {
             "",
             "Examples:",
             "  clusterctl workflow list",
             "  clusterctl workflow watch wf-000003",
             "  clusterctl workflow cancel wf-000003   stops after the slot being moved",
-            "  clusterctl workflow retry wf-000003    goes on where it failed",
+            "  clusterctl workflow retry wf-000003    resumes where it failed",
             "  clusterctl workflow limit wf-000003 --slots-per-second 20",
             "                                         slows it down now; 0 lifts the limit"
         })
@@ -59,19 +59,19 @@ final class WorkflowCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "ID",
             defaultValue = "",
-            description = "Which one; all verbs but list need it.")
+            description = "The workflow. Required except for list.")
     String id = "";
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            description = "Stop watching after this time (exit 6); the work goes on.")
+            description = "Stop watching after this time (exit 6); the workflow continues.")
     int timeoutSeconds;
 
     @Option(
             names = "--slots-per-second",
             paramLabel = "N",
-            description = "For limit: move no faster than this; 0 is no limit.")
+            description = "For limit: migrate at most this many slots per second; 0 is no limit.")
     @Nullable Integer slotsPerSecond;
 
     @Mixin CommonOptions common = new CommonOptions();

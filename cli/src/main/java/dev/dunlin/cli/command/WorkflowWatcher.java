@@ -100,9 +100,9 @@ final class WorkflowWatcher {
     private Thread detachedNote(String id) {
         String note =
                 connection.isInProcess()
-                        ? "interrupted; the work stopped where it was and goes on with the next"
+                        ? "interrupted; the workflow has stopped, and resumes with the next"
                                 + " clusterctl --seed for this cluster"
-                        : "interrupted; the work goes on: clusterctl workflow watch "
+                        : "interrupted; the workflow continues: clusterctl workflow watch "
                                 + id
                                 + " (to stop it: clusterctl workflow cancel "
                                 + id
@@ -122,7 +122,7 @@ final class WorkflowWatcher {
         return new CliException(
                 ExitCode.TIMED_OUT,
                 "workflow " + workflow.getId() + " has not ended in time",
-                "it is " + Words.state(workflow.getState()) + " and goes on",
+                "it is " + Words.state(workflow.getState()) + " and continues",
                 "clusterctl workflow watch " + workflow.getId());
     }
 

@@ -158,14 +158,14 @@ public final class DataRun {
                         case AccessDeniedException e -> "no permission for " + e.getFile();
                         case NoSuchFileException e -> "there is no file " + e.getFile();
                         case FileSystemException e when e.getReason() == null ->
-                                "cannot use " + e.getFile() + " as a folder";
+                                "cannot use " + e.getFile() + " as a directory";
                         default -> String.valueOf(failure.getMessage());
                     };
             return new CliException(
                     ExitCode.FAILED,
                     what,
                     stateNow.get(),
-                    "check the path, its rights and its disk");
+                    "check the path, its permissions and its disk");
         }
         ExitCode code =
                 switch (known.kind()) {

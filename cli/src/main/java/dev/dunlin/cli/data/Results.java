@@ -122,7 +122,7 @@ public final class Results {
             case UNCHANGED -> "nothing was changed";
             case PARTIAL -> "the target has a part of the data; --flush starts over";
             case PARTIAL_TIMES_HELD ->
-                    "the target has a part of the data, which does not expire; --flush starts over, and clusterctl import --release-times makes do with it";
+                    "the target has a part of the data, which does not expire; --flush starts over, and clusterctl import --release-times keeps it and restores its TTLs";
             case TIMES_HELD ->
                     "the target has all data, but some keys do not expire until you run clusterctl import --release-times";
             case COMPLETE -> "the target has all data up to the end of the import";

@@ -45,7 +45,7 @@ public final class ClusterSecrets {
     public void create(String secret) {
         if (!secret.equals(secret.strip()) || secret.lines().count() != 1) {
             throw CliException.usage(
-                    "a password must be one line without space around it",
+                    "a password must be one line without leading or trailing spaces",
                     "clusterctl up --password-file FILE");
         }
         byte[] token = new byte[TOKEN_BYTES];

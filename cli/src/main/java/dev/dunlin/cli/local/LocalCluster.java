@@ -92,7 +92,10 @@ public final class LocalCluster {
         if (controlPort < 1
                 || controlPort > Ports.PORT_MAX
                 || (controlPort >= portBase && controlPort < portBase + nodes)) {
-            throw usage("--control-port " + controlPort + " is no port, or that of a node");
+            throw usage(
+                    "--control-port "
+                            + controlPort
+                            + " is not a valid port, or is the port of a node");
         }
         if (nodeTimeoutMs < 100) {
             throw usage("--node-timeout must be at least 100 ms");
@@ -314,12 +317,12 @@ public final class LocalCluster {
                 throw new CliException(
                         ExitCode.FAILED,
                         process.name()
-                                + (gone ? " ended while starting" : " does not answer")
+                                + (gone ? " exited during startup" : " does not answer")
                                 + "; its log ends with:\n        "
                                 + Processes.tail(log(process)),
-                        "what this command started was told to stop again; data is kept in "
+                        "the processes that this command started were asked to stop; data is kept in "
                                 + directory.path(),
-                        "look into "
+                        "read "
                                 + log(process)
                                 + ", then clusterctl up again (or clusterctl down --wipe)");
             }

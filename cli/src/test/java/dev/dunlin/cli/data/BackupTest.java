@@ -240,7 +240,7 @@ class BackupTest {
         five.at(0, "CLIENT", "KILL", "TYPE", "replica");
         five.at(0, "CONFIG", "SET", "repl-diskless-sync-delay", 0);
 
-        assertThat(backup.join()).contains("trying once more");
+        assertThat(backup.join()).contains("retrying once");
         three.clusterctl(0, "restore", place);
         assertThat(three.contents()).isEqualTo(five.contents());
     }

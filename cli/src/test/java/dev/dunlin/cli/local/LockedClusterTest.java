@@ -101,7 +101,7 @@ class LockedClusterTest {
 
     private void strangersAreToldWhatTheyLack() {
         assertThat(run(as("admin").with("DUNLIN_TOKEN", ""), 7, "status"))
-                .contains("wants a token", "--token-file");
+                .contains("requires a token", "--token-file");
         assertThat(run(as("nobody"), 7, "status")).contains("does not know this token");
         assertThat(run(as("viewer"), 7, "rebalance --yes"))
                 .contains("needs the role operator, but eve");
@@ -132,7 +132,7 @@ class LockedClusterTest {
             status +=
                     " --node-tls-cert secrets/node-tls.crt --node-tls-key secrets/node-tls.key --node-tls-ca ";
             assertThat(run(direct("old"), 1, status + temp.relativize(foreign)))
-                    .contains("signed by an authority");
+                    .contains("signed by a CA");
             assertThat(run(direct("wrong"), 7, status + "secrets/node-tls.ca"))
                     .contains("WRONGPASS", "--password-file");
         }
@@ -244,7 +244,7 @@ class LockedClusterTest {
                 "the nodes are strangers",
                 () -> {
                     cluster.callAll("CLIENT KILL USER controlplane");
-                    return as("admin").run("status").err().contains("signed by an authority");
+                    return as("admin").run("status").err().contains("signed by a CA");
                 });
         cluster.install("node-tls", cluster.authority.issue("renewed"));
         LockedCluster.await(

@@ -49,7 +49,7 @@ class PasswordClusterTest {
                         .endsWith("OK");
             }
             assertThat(cluster.cli().run("status", "--server", cluster.address(-1)).err())
-                    .contains("wants a token");
+                    .contains("requires a token");
             assertThat(cluster.cli().run("status", "--tls").err()).contains("does not speak TLS");
             assertThat(cluster.cli().with("DUNLIN_PASSWORD", "other").run("up").err())
                     .contains("made with another password");

@@ -218,7 +218,7 @@ public final class ClusterEngine {
     }
 
     private void stalled() {
-        core.warn("data loop stalled, falling silent");
+        core.warn("data loop stalled, no longer answering on the cluster bus");
         core.outbox.mute(true);
         lease.restart();
     }
@@ -227,7 +227,7 @@ public final class ClusterEngine {
         if (core.outbox.muted()) {
             core.outbox.mute(false);
             failures.askAgain();
-            core.info("data loop turns again");
+            core.info("data loop resumed");
         }
         lease.restart();
     }

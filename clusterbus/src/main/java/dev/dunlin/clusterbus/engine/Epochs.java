@@ -64,7 +64,7 @@ final class Epochs {
     void outbidReplicas() {
         takeAbove(core.table.maxEpoch());
         core.info(
-                "new epoch taken because a replica does not answer epoch="
+                "new configEpoch taken because a replica does not answer epoch="
                         + core.myself().configEpoch);
         if (!core.recovering) {
             core.outbox.host(new Effect.BeginHistory(core.newStamp()));

@@ -316,7 +316,7 @@ final class FailureDetection {
             recovered(node);
         } else if (node.isFailed() && mayRecover(node)) {
             node.clear(NodeFlags.FAIL);
-            core.info("node is well again node=" + node.id());
+            core.info("node is reachable again node=" + node.id());
             recovered(node);
         }
     }

@@ -101,7 +101,7 @@ final class Lookups {
         if (node.dialIp() == null && !node.has(NodeFlags.NOADDR)) {
             membership.resolved(node, ip);
         } else {
-            core.debug("node is looked for node=" + node.id() + " at=" + ip);
+            core.debug("trying a resolved address node=" + node.id() + " at=" + ip);
             links.tryAt(node, ip);
         }
     }
@@ -167,7 +167,7 @@ final class Lookups {
             return true;
         }
         core.debug(
-                "another node lives there node="
+                "another node answers at the resolved address node="
                         + node.id()
                         + " at="
                         + trial.peerIp

@@ -130,7 +130,7 @@ final class Membership {
     void lostAddress(Node node) {
         links.dropOutbound(node);
         if (NumericAddress.isName(node.address.ip())) {
-            core.info("name of a node leads to another node=" + node.id());
+            core.info("hostname of a node resolves to another node=" + node.id());
             node.resolvedIp = null;
             return;
         }

@@ -131,7 +131,9 @@ final class SlotOwnership {
             }
         }
         if (mine && epoch > myself.configEpoch && lease.held()) {
-            core.warn("claim of a replaced or restarted primary outbid epoch=" + epoch);
+            core.warn(
+                    "new configEpoch taken to override the claim of a replaced or restarted primary epoch="
+                            + epoch);
             epochs.takeAbove(epoch);
         }
         return left.build();

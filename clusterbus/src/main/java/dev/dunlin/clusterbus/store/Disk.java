@@ -80,7 +80,7 @@ interface Disk {
             try {
                 Files.createLink(fresh, file);
             } catch (UnsupportedOperationException e) {
-                throw new IOException("no second names here", e);
+                throw new IOException("hard links are not supported here", e);
             }
             Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
         }

@@ -124,7 +124,9 @@ public final class NodesConfFile implements AutoCloseable {
             return null;
         }
         if (isCutOff(file) && Files.exists(synced)) {
-            LOG.warn("incomplete after a power cut, the last synced state counts file={}", file);
+            LOG.warn(
+                    "nodes.conf is incomplete after a power cut, using the last synced copy file={}",
+                    file);
             return load(synced);
         }
         PersistedState state = load(file);
@@ -199,7 +201,7 @@ public final class NodesConfFile implements AutoCloseable {
             disk.link(file, synced);
             return true;
         } catch (IOException e) {
-            LOG.debug("the synced state is not kept", e);
+            LOG.debug("cannot keep a synced copy of nodes.conf", e);
             return false;
         }
     }

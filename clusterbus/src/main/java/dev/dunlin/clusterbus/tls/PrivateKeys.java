@@ -56,7 +56,9 @@ final class PrivateKeys {
             throw new IOException(
                     "the key in "
                             + file
-                            + (encrypted ? " does not open with this passphrase" : " is damaged"),
+                            + (encrypted
+                                    ? " cannot be decrypted with this passphrase"
+                                    : " is damaged"),
                     e);
         }
     }

@@ -180,7 +180,9 @@ public final class BusLink {
         partialBytes = bytes;
         if (!withinLimit && bytes > 0 && state == State.OPEN) {
             context.stats().partialFramesWereExceeded();
-            LOG.warn("cluster bus link closed, too many half frames peer={}", peerIp());
+            LOG.warn(
+                    "cluster bus link closed, too much memory in incomplete frames peer={}",
+                    peerIp());
             fail(false);
         }
     }

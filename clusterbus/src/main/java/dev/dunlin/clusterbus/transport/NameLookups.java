@@ -93,7 +93,7 @@ public final class NameLookups implements AutoCloseable {
                 });
             });
         } catch (RejectedExecutionException full) {
-            LOG.debug("too many names are looked up name={}", name, full);
+            LOG.debug("too many DNS lookups in progress name={}", name, full);
             timeout.cancel(false);
             // Answer later: the caller does not expect it before this method returns.
             runOnLoop(() -> once.accept(List.of()));
@@ -107,7 +107,7 @@ public final class NameLookups implements AutoCloseable {
             LOG.debug("name is unknown name={}", name, unknown);
             return List.of();
         } catch (RuntimeException broken) {
-            LOG.warn("name cannot be looked up name={}", name, broken);
+            LOG.warn("DNS lookup failed name={}", name, broken);
             return List.of();
         }
     }
@@ -116,7 +116,7 @@ public final class NameLookups implements AutoCloseable {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException ended) {
-            LOG.debug("nobody waits for the name any more", ended);
+            LOG.debug("DNS result dropped because the bus has stopped", ended);
         }
     }
 

@@ -51,7 +51,7 @@ class TlsFilesTest {
             assertThatThrownBy(() -> load("a.crt", "b.key", ""))
                     .hasMessageContaining("give its passphrase");
             assertThatThrownBy(() -> load("a.crt", "b.key", "wrong"))
-                    .hasMessageContaining("does not open");
+                    .hasMessageContaining("cannot be decrypted");
         }
     }
 

@@ -129,7 +129,7 @@ public final class AccessInterceptor implements ServerInterceptor {
             return "the control plane has no tokens, and so serves only its own machine";
         }
         return token == null
-                ? "the control plane wants a token"
+                ? "the control plane requires a token"
                 : "the control plane does not know this token";
     }
 

@@ -43,7 +43,7 @@ final class Audit {
             LOG.warn("call denied needs={} {}", needed.word(), info);
         } else if (denials == DENIALS_PER_WINDOW_MAX + 1) {
             LOG.warn(
-                    "many calls are denied; for some seconds they are only counted in the metrics");
+                    "too many denied calls; for up to 10 s further denials are counted in the metrics but not logged");
         }
     }
 }

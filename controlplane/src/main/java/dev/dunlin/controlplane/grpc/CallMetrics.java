@@ -28,7 +28,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
         durations =
                 Histogram.builder()
                         .name("dunlin_controlplane_call_duration_seconds")
-                        .help("How long gRPC calls took, watches aside.")
+                        .help("Duration of gRPC calls, excluding watches.")
                         .labelNames("method")
                         .classicOnly()
                         .withoutExemplars()

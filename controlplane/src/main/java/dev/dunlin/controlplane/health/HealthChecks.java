@@ -80,7 +80,7 @@ public final class HealthChecks {
                         Check.CLUSTER_DOWN,
                         Severity.ERROR,
                         "node " + report.getKey(),
-                        "it says cluster_state:fail and serves nobody",
+                        "it reports cluster_state:fail and serves no clients",
                         missing.isEmpty()
                                 ? "clusterctl status --watch"
                                 : "redis-cli --cluster fix " + someAddress());
@@ -193,8 +193,8 @@ public final class HealthChecks {
                     Check.VIEWS_DIFFER,
                     Severity.WARN,
                     "node " + address,
-                    "it sees other members, roles or owners than the rest",
-                    "clusterctl check (it passes within seconds unless the node is cut off)");
+                    "it disagrees with the other nodes about members, roles or slot owners",
+                    "clusterctl check (this clears within seconds unless the node is partitioned)");
         }
     }
 
@@ -262,7 +262,7 @@ public final class HealthChecks {
                                 ? Severity.INFO
                                 : Severity.WARN,
                         "shard of " + primary.name(),
-                        "nobody can take over when its primary fails",
+                        "no replica can take over if its primary fails",
                         replicas.stream()
                                 .findFirst()
                                 .or(this::down)

@@ -31,7 +31,7 @@ final class ConnectFailures {
             return hungUp ? "if that is a TLS port, add --node-tls-ca FILE" : "";
         }
         if (has(error, CertificateException.class)) {
-            return "check that the node's certificate is valid, and signed by an authority in --node-tls-ca";
+            return "check that the node's certificate is valid, and signed by a CA in --node-tls-ca";
         }
         if (has(error, SslHandshakeTimeoutException.class)
                 || has(error, RedisCommandTimeoutException.class)) {

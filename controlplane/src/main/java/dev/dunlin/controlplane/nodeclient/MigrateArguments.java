@@ -96,7 +96,7 @@ final class MigrateArguments {
                 throw e;
             }
             LOG.info(
-                    "keys go to the port that the control plane uses target={} reason=\"{}\"",
+                    "cannot determine the target's port for MIGRATE, using the control plane's target={} reason=\"{}\"",
                     target,
                     e.text());
         }

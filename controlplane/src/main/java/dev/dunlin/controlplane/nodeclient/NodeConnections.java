@@ -114,7 +114,7 @@ final class NodeConnections implements AutoCloseable {
             return connecting.get(
                     CONNECT_TIMEOUT.plus(COMMAND_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException _) {
-            throw new NodeException(node, Reason.UNREACHABLE, "no connection in time");
+            throw new NodeException(node, Reason.UNREACHABLE, "connect timed out");
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new NodeException(node, Reason.UNREACHABLE, "interrupted while connecting");

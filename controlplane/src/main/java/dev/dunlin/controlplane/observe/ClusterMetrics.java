@@ -18,7 +18,7 @@ public final class ClusterMetrics {
     public static void register(Gauges gauges, ClusterPoller poller) {
         gauges.flag(
                 "cluster_reachable",
-                "1 if a node answered at the last look.",
+                "1 if a node answered the last poll.",
                 () -> poller.last().snapshot() != null);
         gauges.flag(
                 "cluster_healthy",
@@ -26,7 +26,7 @@ public final class ClusterMetrics {
                 () -> isHealthy(poller.last()));
         gauges.single(
                 "last_look_timestamp_seconds",
-                "When the cluster was last looked at.",
+                "When the cluster was last polled.",
                 () -> poller.last().unixMs() / 1000.0);
         gauges.series(
                 "findings",

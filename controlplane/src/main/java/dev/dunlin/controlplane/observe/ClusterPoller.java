@@ -56,7 +56,7 @@ public final class ClusterPoller implements AutoCloseable {
         } catch (Refused | RuntimeException e) {
             boolean news = last.snapshot() != null || last.unixMs() == 0;
             if (news && !timer.isShutdown()) {
-                LOG.warn("the cluster cannot be seen reason=\"{}\"", e.getMessage());
+                LOG.warn("cannot read the cluster's state reason=\"{}\"", e.getMessage());
             }
             last = new Poll(null, List.of(), System.currentTimeMillis());
         }

@@ -115,7 +115,7 @@ public sealed interface Decision {
     record Promote(NodeId replica, String why) implements Decision {
         @Override
         public String text() {
-            return "hand a shard over: " + why;
+            return "planned failover: " + why;
         }
     }
 
@@ -131,7 +131,7 @@ public sealed interface Decision {
     record DropShard(Platform.Surplus surplus) implements Decision {
         @Override
         public String text() {
-            return "take away shard " + surplus.shard() + ", which is empty now";
+            return "remove shard " + surplus.shard() + ", which is empty now";
         }
     }
 }

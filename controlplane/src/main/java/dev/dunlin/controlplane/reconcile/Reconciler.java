@@ -50,7 +50,7 @@ public final class Reconciler implements AutoCloseable {
     private final Pacer pacer;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
-    private volatile String status = "looking at the cluster for the first time";
+    private volatile String status = "reading the cluster's state for the first time";
     private int failures;
 
     /// Whether a move of slots was refused for lack of memory since the cluster was last as wanted.
@@ -142,7 +142,7 @@ public final class Reconciler implements AutoCloseable {
             }
             return PAUSE_IDLE;
         } catch (NodeException e) {
-            report(false, "Waiting", "a node does not do its part: " + e.text());
+            report(false, "Waiting", "a request to a node failed: " + e.text());
             return PAUSE_IDLE;
         } catch (IOException e) {
             report(true, "PlatformFailed", String.valueOf(e.getMessage()));
@@ -171,7 +171,7 @@ public final class Reconciler implements AutoCloseable {
         report(
                 true,
                 "ChangeFailed",
-                "will be tried again: " + (failure == null ? "no reason given" : failure.text()));
+                "will be retried: " + (failure == null ? "no reason given" : failure.text()));
         return true;
     }
 
@@ -203,7 +203,7 @@ public final class Reconciler implements AutoCloseable {
             report(false, "Cancelled", "no longer wanted: " + running.plan().kind());
             runner.cancel(running.id());
         } else if (!reason.startsWith(REASON)) {
-            status = "waiting for workflow " + running.id() + ", which somebody has started";
+            status = "waiting for workflow " + running.id() + ", which a user started";
         }
     }
 
@@ -299,7 +299,10 @@ public final class Reconciler implements AutoCloseable {
         try {
             platform.report(new Platform.Notice(warning, reason, text));
         } catch (IOException e) {
-            LOG.warn("platform not told reason={} failure={}", reason, e.toString());
+            LOG.warn(
+                    "cannot report an event to the platform reason={} failure={}",
+                    reason,
+                    e.toString());
         }
     }
 

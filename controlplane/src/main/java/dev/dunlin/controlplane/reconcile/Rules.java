@@ -121,7 +121,7 @@ final class Rules {
         return place
                 + " holds "
                 + unknown.keys()
-                + " keys and is not a member of this cluster: save what you need of them, then run"
+                + " keys and is not a member of this cluster: save the keys that you need, then run"
                 + " FLUSHALL and CLUSTER RESET there";
     }
 
@@ -278,7 +278,10 @@ final class Rules {
     private @Nullable Decision slots() {
         var weights = new LinkedHashMap<NodeId, Double>();
         leaders.values().forEach(leader -> weights.put(leader.id(), 1.0));
-        String why = observation.migrationInterrupted() ? "the last time it was cut off" : null;
+        String why =
+                observation.migrationInterrupted()
+                        ? "the previous slot migration was interrupted"
+                        : null;
         for (ClusterNode node : observation.members().primaries()) {
             if (!weights.containsKey(node.id()) && (node.isUsable() || !node.slots().isEmpty())) {
                 weights.put(node.id(), 0.0);

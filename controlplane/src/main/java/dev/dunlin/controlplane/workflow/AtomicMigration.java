@@ -89,7 +89,7 @@ final class AtomicMigration {
             context.client().cancelSlotMigrations(source);
         } catch (NodeException e) {
             // Nothing is running, or it will end by itself.
-            LOG.debug("no move of slots ended reason=\"{}\"", e.text());
+            LOG.debug("no slot migration was cancelled reason=\"{}\"", e.text());
         }
     }
 
@@ -110,7 +110,7 @@ final class AtomicMigration {
                 .anyMatch(earlier ->
                         earlier.state() == MigrationStatus.State.RUNNING
                                 && earlier.slots().intersects(slots))) {
-            context.meter().stalled("an earlier move of these slots is still running");
+            context.meter().stalled("an earlier migration of these slots is still running");
             context.pause(Duration.ofMillis(POLL_MS_MAX));
             if (context.isCancelled()) {
                 context.client().cancelSlotMigrations(source);
@@ -141,7 +141,7 @@ final class AtomicMigration {
                 case FAILED -> {
                     context.stopIfCancelled();
                     LOG.warn(
-                            "slots did not move as a whole slots=\"{}\" reason=\"{}\"",
+                            "atomic slot migration failed slots=\"{}\" reason=\"{}\"",
                             slots,
                             status.get().text());
                     ordered = false;

@@ -60,7 +60,7 @@ public final class Changes {
             }
             throw new Refused(
                     Refused.Code.UNREACHABLE,
-                    "no node answers; last: " + e.text(),
+                    "no node answers; last error: " + e.text(),
                     e.adviceOr("clusterctl up"));
         }
     }
@@ -277,7 +277,7 @@ public final class Changes {
                                 Refused.Code.NOT_FOUND,
                                 "no node (or more than one) is called "
                                         + name
-                                        + "; say HOST:PORT, an id, or the first"
+                                        + "; give HOST:PORT, an id, or the first"
                                         + " characters of one",
                                 "clusterctl status"));
     }

@@ -32,7 +32,7 @@ final class Failover {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     primary.name()
-                            + " is down, so a failover without loss cannot be agreed with it",
+                            + " is down, so a coordinated failover without data loss is not possible",
                     "clusterctl failover "
                             + replica.name()
                             + " --force --accept-data-loss (or wait: the replicas elect one of"

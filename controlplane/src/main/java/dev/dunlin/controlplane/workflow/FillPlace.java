@@ -48,7 +48,7 @@ final class FillPlace {
                 List.of(
                         "the data of "
                                 + lost.slots().count()
-                                + " slots is lost: no copy of it has come back"));
+                                + " slots is lost: no node with a copy has come back"));
     }
 
     /// Plans to make a member a replica of another one.

@@ -50,7 +50,7 @@ final class RemoveNode {
             warnings.add(
                     "the shard of "
                             + topology.node(node.primary()).map(ClusterNode::name).orElse("?")
-                            + " has no other replica: nobody can take over when its primary fails");
+                            + " has no other replica: no replica can take over if its primary fails");
         }
         if (!answers) {
             warnings.add(
@@ -70,8 +70,8 @@ final class RemoveNode {
             warnings.add(
                     "only "
                             + others
-                            + " primaries remain: the loss of one leaves no majority to elect its"
-                            + " successor");
+                            + " primaries remain: if one fails, there is no majority to elect a new"
+                            + " primary");
         }
         return Plan.of(
                 Plan.Kind.REMOVE_NODE,

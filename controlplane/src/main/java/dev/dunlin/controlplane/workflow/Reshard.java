@@ -106,7 +106,7 @@ final class Reshard {
         var missing = slots.minus(topology.assigned());
         if (!missing.isEmpty()) {
             throw new Refused(
-                    Refused.Code.PRECONDITION, "nobody owns slots " + missing, "clusterctl check");
+                    Refused.Code.PRECONDITION, "no node owns slots " + missing, "clusterctl check");
         }
         for (ClusterNode node : topology.primaries()) {
             for (OpenSlot open : node.openSlots()) {
@@ -118,7 +118,7 @@ final class Reshard {
                 if (elsewhere) {
                     throw new Refused(
                             Refused.Code.PRECONDITION,
-                            "slot " + open.slot() + " is being moved to another node: " + open,
+                            "slot " + open.slot() + " is being migrated to another node: " + open,
                             "clusterctl check");
                 }
                 if (slots.contains(open.slot())

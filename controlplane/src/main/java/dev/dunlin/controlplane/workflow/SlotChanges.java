@@ -66,7 +66,7 @@ final class SlotChanges {
                                 + node.openSlots().size()
                                 + " open slots, such as "
                                 + node.openSlots().getFirst(),
-                        "clusterctl check (it prints the command that settles them)");
+                        "clusterctl check (it prints the command that closes them)");
             }
         }
     }
@@ -90,7 +90,7 @@ final class SlotChanges {
         if (node.address() == null) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
-                    "nobody knows the address of " + node.id(),
+                    "no node knows the address of " + node.id(),
                     "clusterctl check");
         }
         return new Step.Member(node.id(), node.address(), node.busPort());

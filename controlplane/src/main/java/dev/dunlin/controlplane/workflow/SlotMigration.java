@@ -144,7 +144,9 @@ final class SlotMigration {
                 if (again) {
                     failures.failed(e, slots.closed.minus(atomic.arrived()).next(0));
                 } else {
-                    LOG.info("slots are moved key by key reason=\"{}\"", e.text());
+                    LOG.info(
+                            "atomic slot migration not possible, migrating key by key reason=\"{}\"",
+                            e.text());
                 }
             }
             SlotSet counted = slots.done.union(atomic.arrived());
@@ -173,7 +175,7 @@ final class SlotMigration {
                         "the slots of this step belong to " + target.name(),
                         remedy(e));
             }
-            LOG.warn("evictions of the target not checked reason=\"{}\"", e.text());
+            LOG.warn("cannot check the target for evictions reason=\"{}\"", e.text());
         }
     }
 
@@ -260,7 +262,11 @@ final class SlotMigration {
                                     + " of "
                                     + context.retry().attemptsMax()
                                     + ")");
-            LOG.debug("slot move retried slot={} failures={} reason={}", slot, inARow, e.text());
+            LOG.debug(
+                    "retrying slot migration slot={} failures={} reason={}",
+                    slot,
+                    inARow,
+                    e.text());
             context.pause(context.retry().pauseAfter(inARow));
             if (context.isCancelled()) {
                 Left left = leave(slot);
@@ -476,7 +482,8 @@ final class SlotMigration {
         }
         for (NodeException e : context.client().setSlotEverywhere(others, slot, owned)) {
             // That node will learn it from gossip.
-            LOG.debug("slot owner not told slot={} reason={}", slot, e.text());
+            LOG.debug(
+                    "cannot notify a node of the new slot owner slot={} reason={}", slot, e.text());
         }
     }
 
@@ -549,7 +556,7 @@ final class SlotMigration {
                     throw new NodeException(
                             placeOf(topology, step.source()),
                             Reason.CLUSTER_DOWN,
-                            node.get().name() + " is down and nobody has taken over its slots");
+                            node.get().name() + " is down and no replica has taken over its slots");
                 }
                 return node.get();
             }
@@ -652,7 +659,7 @@ final class SlotMigration {
                             + source.name()
                             + " to "
                             + target.name()
-                            + ", which cannot be told now: "
+                            + "; its state cannot be read: "
                             + e.text());
         }
     }

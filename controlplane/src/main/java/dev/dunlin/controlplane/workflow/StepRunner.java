@@ -277,7 +277,7 @@ final class StepRunner {
                     }
                     if (nowNs - beganNs >= CLIENTS_TIMEOUT_NS) {
                         LOG.warn(
-                                "node leaves while clients still ask it node={} redirects={}",
+                                "removing a node that still redirects clients node={} redirects={}",
                                 step.node().address(),
                                 now);
                         return null;

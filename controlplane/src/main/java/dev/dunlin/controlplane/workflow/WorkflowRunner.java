@@ -206,7 +206,11 @@ public final class WorkflowRunner implements AutoCloseable {
         if (state != Workflow.State.FAILED && state != Workflow.State.CANCELLED) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
-                    "workflow " + id + " is " + state + "; only a failed or cancelled one goes on",
+                    "workflow "
+                            + id
+                            + " is "
+                            + state
+                            + "; only a failed or cancelled workflow can be retried",
                     "clusterctl workflow show " + id);
         }
         requireIdle();
@@ -241,7 +245,7 @@ public final class WorkflowRunner implements AutoCloseable {
                             + id
                             + " ("
                             + running.getFirst().plan().kind()
-                            + ") is running; changes go one after the other",
+                            + ") is running; only one change runs at a time",
                     "clusterctl workflow watch " + id);
         }
     }
@@ -330,11 +334,11 @@ public final class WorkflowRunner implements AutoCloseable {
         } catch (Failure.StepFailed e) {
             end(workflow, Workflow.State.FAILED, e.failure().of(status.id()));
         } catch (InterruptedException _) {
-            LOG.info("workflow left to be resumed id={}", status.id());
+            LOG.info("workflow interrupted, it resumes at the next start id={}", status.id());
         } catch (IOException e) {
             LOG.error("workflow stopped: journal cannot be written id={}", status.id(), e);
         } catch (RuntimeException e) {
-            LOG.error("workflow broke id={}", status.id(), e);
+            LOG.error("workflow failed with an internal error id={}", status.id(), e);
             end(
                     workflow,
                     Workflow.State.FAILED,
@@ -351,7 +355,10 @@ public final class WorkflowRunner implements AutoCloseable {
         try {
             change(workflow, state, failure);
         } catch (IOException e) {
-            LOG.error("workflow end not written id={}", workflow.status().id(), e);
+            LOG.error(
+                    "cannot write the workflow's result to the journal id={}",
+                    workflow.status().id(),
+                    e);
         }
     }
 
