@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /// Makes a backup.
 ///
-/// Thread: the caller's, which waits for one of each shard.
+/// Thread: the caller's, which waits for one thread per shard.
 public final class Backup {
     /// A backup that was just made.
     public record Made(StoredBackup stored, long keys) {}
@@ -40,7 +40,7 @@ public final class Backup {
 
     /// Adds a backup to the store. One that fails is deleted.
     public static Made take(Servers servers, Store store, Progress progress) throws IOException {
-        // This also finds a wrong bucket or key before the nodes are put to work.
+        // This also finds a wrong bucket or key before the nodes start their snapshots.
         if (StoredBackup.at(store, "").exists()) {
             throw new BackupException(
                     BackupException.Kind.USAGE,

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The backups in a store. Each is a folder that is named after its time in UTC; everything else there is ignored.
+/// The backups in a store. Each is a directory that is named after its time in UTC; everything else
+/// there is ignored.
 public final class Catalog {
     private static final DateTimeFormatter FOLDER =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z/'", Locale.ROOT)
@@ -50,7 +51,8 @@ public final class Catalog {
                 .toList();
     }
 
-    /// {@return the backup that the store's place is, or else the newest in it} An older one is never taken without being named.
+    /// {@return the backup that the store's path names, or else the newest below that path} An
+    /// older backup is used only if it is named.
     public StoredBackup chosen() throws IOException {
         StoredBackup itself = StoredBackup.at(store, "");
         if (itself.exists()) {

@@ -72,7 +72,8 @@ public final class StoredBackup {
         return files.containsKey(SUMS);
     }
 
-    /// {@return whether it is complete, and not that of an empty cluster, as a schedule makes them after a disaster}
+    /// {@return whether it is complete and has keys. A scheduled backup that runs after a disaster
+    /// has none}
     boolean hasData() throws IOException {
         if (!isComplete() || !files.containsKey(MANIFEST)) {
             return false;
@@ -81,7 +82,7 @@ public final class StoredBackup {
         try {
             return Manifest.parse(manifest).keys() > 0;
         } catch (IOException _) {
-            // Whoever restores it is told what is wrong.
+            // A restore of this backup reports the error.
             return false;
         }
     }
@@ -94,7 +95,7 @@ public final class StoredBackup {
         return files.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /// Leaves files alone that somebody else has put there.
+    /// Keeps files that are not part of the backup.
     void delete() throws IOException {
         store.delete(folder, SUMS::equals);
         store.delete(folder, SHARD_FILE.or(MANIFEST::equals));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Backups of a whole cluster: how they are made, found, checked and deleted. The package `load` brings them back.
+/// Backups of a whole cluster: how they are made, listed, verified and deleted. The package `load`
+/// restores them.
 ///
 /// Read first: [Backup], [StoredBackup], [Catalog].
 @NullMarked

@@ -14,7 +14,7 @@ public final class ClusterCtl {
     private ClusterCtl() {}
 
     static void main(String[] args) {
-        // Programs read what this one writes, and some languages have digits of their own.
+        // The output is parsed by programs, and some locales use non-ASCII digits.
         Locale.setDefault(Locale.ROOT);
         if (System.getProperty("logback.configurationFile") == null) {
             System.setProperty("logback.configurationFile", "cli-logback.xml");

@@ -42,7 +42,8 @@ public final class Connection implements AutoCloseable {
     /// Only a watch takes longer: a change is answered as soon as it is recorded.
     private static final long CALL_SECONDS = 30;
 
-    /// After so long without a sign of life a connection is tested, so that a watch never hangs on a dead one.
+    /// A connection that is idle for this long is pinged, so that a watch never hangs on a dead
+    /// one.
     private static final long KEEP_ALIVE_SECONDS = 20;
 
     private static final Metadata.Key<ErrorDetail> DETAIL =
@@ -50,7 +51,8 @@ public final class Connection implements AutoCloseable {
                     "dunlin-error-bin",
                     ProtoUtils.metadataMarshaller(ErrorDetail.getDefaultInstance()));
 
-    /// gRPC reports each failed connection here, with a stack trace; commands say it in a line. Held, or the setting would be forgotten.
+    /// gRPC reports each failed connection here, with a stack trace; commands report it in one
+    /// line. The field keeps the logger, and so its level, from being garbage collected.
     private static final Logger GRPC = Logger.getLogger("io.grpc");
 
     static {

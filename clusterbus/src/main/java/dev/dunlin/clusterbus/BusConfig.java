@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param bindSource `bind-source-addr`, null when the kernel may choose
 /// @param linkSendBufferBytes `cluster-link-sendbuf-limit`; 0 stands for our default, never for no limit
 /// @param tls `tls-cluster`: whether the main client port of each node is its TLS port
-/// @param guard keeps strangers off the links
+/// @param guard authenticates peers
 /// @param engine settings that the cluster's rules depend on
 public record BusConfig(
         Path nodesConf,

@@ -118,8 +118,9 @@ final class BusLoop {
         }
     }
 
-    /// Makes peers connect again. Pings that arrived while this node was silent were never answered, and a Redis node that
-    /// receives anything from us neither repeats its ping nor gives up its link, so it would consider us failed for ever.
+    /// Makes peers reconnect. Pings that arrived while this node was silent were never answered,
+    /// and a Redis node that receives anything from us neither repeats its ping nor gives up its
+    /// link, so it would consider us failed for ever.
     private void dropInboundLinks() {
         links.inbound().forEach(this::drop);
     }
@@ -132,7 +133,7 @@ final class BusLoop {
         }
     }
 
-    /// Tells the engine where replication stands.
+    /// Reports the replication status to the engine.
     void reportHost() {
         if (stopped) {
             return;

@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The running cluster bus of one node: it keeps in touch with the other nodes and tells its host which role to take.
+/// The running cluster bus of one node: it exchanges gossip with the other nodes and tells its host
+/// which role to take.
 ///
 /// ```
 ///    data loop                         bus loop (one thread of its own)
@@ -71,7 +72,7 @@ public final class ClusterBus implements AutoCloseable {
     private static final long PUBLISH_BYTES_IN_FLIGHT_MAX =
             Math.min(65L * 1024 * 1024, Runtime.getRuntime().maxMemory() / 4);
 
-    /// What the objects of a message take of the Java heap besides its text.
+    /// The Java heap that a message needs in addition to its payload.
     private static final int PUBLISH_OVERHEAD_BYTES = 150;
 
     private static final long STOP_TIMEOUT_MS = 5_000;
@@ -100,7 +101,7 @@ public final class ClusterBus implements AutoCloseable {
         return start(config, host, transport, new SteadyClock());
     }
 
-    /// Same, but the bus uses the clock of its host, so that both understand each other's times.
+    /// Same, but the bus uses the clock of its host, so that their timestamps are comparable.
     public static ClusterBus start(
             BusConfig config, ClusterHost host, BusTransport transport, SteadyClock clock)
             throws IOException, NodesConfException {
@@ -209,7 +210,7 @@ public final class ClusterBus implements AutoCloseable {
         return clock;
     }
 
-    /// {@return counters of what went wrong on links}
+    /// {@return the error counters of the links}
     public LinkStats linkStats() {
         return stats;
     }
@@ -329,7 +330,8 @@ public final class ClusterBus implements AutoCloseable {
         }
     }
 
-    /// Leaves the bus without telling the other nodes, as a crash would; they notice by themselves. Releases the port and the lock.
+    /// Leaves the bus without notifying the other nodes, as a crash would; they notice by
+    /// themselves. Releases the port and the lock.
     @Override
     public void close() {
         Invariant.check(!loop.inEventLoop(), "the bus loop would wait for itself");

@@ -14,13 +14,14 @@ import dev.dunlin.clusterbus.wire.PublishBody;
 /// Thread: every method is called on the bus loop and must return at once: questions are answered from volatile fields, and
 /// orders are passed to the data loop as messages, in the order they arrive. An exception from any of them stops the bus.
 public interface ClusterHost {
-    /// {@return where replication stands; asked for on every tick, and about the loaded data before the first}
+    /// {@return the replication status; asked for on every tick, and about the loaded data before
+    /// the first}
     HostStatus status();
 
     /// {@return how long ago the data loop last finished a turn}
     ///
-    /// An idle loop must still turn now and then (ten times per node timeout is plenty). When this exceeds the node timeout, the
-    /// node falls silent on the bus, so that others take over.
+    /// An idle loop must still turn now and then (ten times per node timeout is plenty). When this
+    /// exceeds the node timeout, the node stops answering on the bus, so that others take over.
     long millisSinceLastTurn();
 
     /// [ClusterBus#view] has changed.

@@ -52,8 +52,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Puts the control plane together. Read it from top to bottom to see how it starts.
 ///
-/// Unfinished workflows are resumed before the first call is answered. The process may die at any moment: what was promised is in
-/// the journal, and the nodes know the rest.
+/// Unfinished workflows are resumed before the first call is answered. The process may die at any
+/// moment: every accepted workflow is in the journal, and all other state is read from the nodes.
 public final class ControlPlane implements AutoCloseable {
     private static final long STOP_SECONDS = 2;
 

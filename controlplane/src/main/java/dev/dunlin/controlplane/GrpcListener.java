@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Where callers come in, and who is let in.
+/// The gRPC listener, with its TLS and authentication.
 ///
 /// @param tls null without TLS
 /// @param pendingConnections empty in-process; to be closed after the server
@@ -37,7 +37,7 @@ record GrpcListener(
     private static final long IDLE_MINUTES = 5;
     private static final int CALLS_PER_CONNECTION_MAX = 256;
 
-    /// {@return a door that only this process can reach, under `name`}
+    /// {@return a listener that only this process can reach, under `name`}
     static GrpcListener inProcess(String name) {
         return new GrpcListener(
                 InProcessServerBuilder.forName(name),
@@ -46,7 +46,7 @@ record GrpcListener(
                 Optional.empty());
     }
 
-    /// {@return the port that `options` describe}
+    /// {@return the listener that `options` describe}
     ///
     /// Throws [IOException] when the files of tokens or certificates are unusable.
     static GrpcListener of(Options options, Renewals renewals) throws IOException {

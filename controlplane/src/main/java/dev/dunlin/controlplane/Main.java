@@ -18,7 +18,7 @@ public final class Main {
     private Main() {}
 
     static void main(String[] args) throws InterruptedException {
-        // Programs read what this one writes, and some languages have digits of their own.
+        // The output is parsed by programs, and some locales use non-ASCII digits.
         Locale.setDefault(Locale.ROOT);
         if (List.of(args).contains("--help") || List.of(args).contains("-h")) {
             System.out.print(Flags.usage());

@@ -4,7 +4,7 @@ package dev.dunlin.backup.load;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Says when an import stops following its source.
+/// Decides when an import stops following its source.
 ///
 /// Thread: any.
 public final class Cutover {

@@ -7,16 +7,18 @@ import java.util.stream.IntStream;
 
 /// Keeps keys and fields from expiring while a log of writes is replayed.
 ///
-/// The target is a primary and runs by its own clock. It would delete a session whose first time has passed before it sees the command
-/// that extended it, and would let INCR bring back a counter that then never expires. So all times are moved some 1,100 years ahead, and
-/// [ExpiryRestorer] moves them back at the end. Until then, only the DEL commands in the log make keys expire, as on a replica.
+/// The target is a primary and runs by its own clock. It would delete a session whose first TTL has
+/// run out before it sees the command that extended it, and would let INCR bring back a counter
+/// that then never expires. So all expiry times are moved some 1,100 years ahead, and
+/// [ExpiryRestorer] moves them back at the end. Until then, only the DEL commands in the log make
+/// keys expire, as on a replica.
 ///
 /// Thread: any.
 final class DeferredExpiry {
-    /// Small enough for the times of hash fields, which have 46 bits in Redis.
+    /// Small enough for the expiry times of hash fields, which have 46 bits in Redis.
     static final long SHIFT_MS = 1L << 45;
 
-    /// Times from this one on, in the year 2248, need no holding.
+    /// Expiry times from this one on, in the year 2248, are not deferred.
     static final long FAR_MS = 1L << 43;
 
     private volatile boolean keys;
@@ -30,10 +32,10 @@ final class DeferredExpiry {
         return fields;
     }
 
-    /// {@return a command with the same effect, whose time is absolute and held}
+    /// {@return a command with the same effect, whose expiry time is absolute and deferred}
     ///
     /// @param nowMs what relative times count from; Redis before 7.0 sends those to replicas
-    /// @throws NumberFormatException when the command lacks its time
+    /// @throws NumberFormatException when the command lacks its expiry time
     List<byte[]> hold(List<byte[]> command, long nowMs) {
         String name = CommandText.name(command);
         return switch (name) {
@@ -119,7 +121,7 @@ final class DeferredExpiry {
         if (timeMs < FAR_MS) {
             return Math.max(1, timeMs) + SHIFT_MS;
         }
-        // A real time that looks like a held one must not be moved back.
+        // A real expiry time that looks like a deferred one must not be moved back.
         return timeMs < SHIFT_MS ? timeMs : Math.max(timeMs, SHIFT_MS + FAR_MS);
     }
 

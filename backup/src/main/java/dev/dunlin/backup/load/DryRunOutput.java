@@ -5,7 +5,8 @@ import dev.dunlin.clusterbus.model.SlotSet;
 import java.io.IOException;
 import java.util.List;
 
-/// The output of a trial run. It writes nothing, and throws where it can tell that the target would refuse.
+/// The output of the check that precedes a load. It writes nothing, and throws where it can tell
+/// that the target would refuse.
 ///
 /// Thread: that of its input.
 final class DryRunOutput implements Output {

@@ -12,8 +12,8 @@ import dev.dunlin.node.persistence.rdb.ValueCommands;
 import java.io.IOException;
 import java.util.List;
 
-/// Gives keys and fields back the times that [DeferredExpiry] has moved. A script does that for each key in one step, so clients may already
-/// be at work.
+/// Restores the expiry times of keys and fields that [DeferredExpiry] has moved. A script does that
+/// for each key in one step, so clients may already use the target.
 final class ExpiryRestorer {
     private static final int SCAN_KEYS = 1000;
     private static final String SCRIPT =

@@ -11,7 +11,7 @@ public interface Input {
 
     long bytes();
 
-    /// {@return the slots whose keys count} Other keys are copies that a move of slots has made.
+    /// {@return the slots whose keys count} Other keys are copies that a slot migration has made.
     SlotSet slots();
 
     /// Passes everything to `replay`, and counts the bytes in `phase`.

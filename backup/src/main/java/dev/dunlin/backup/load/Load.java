@@ -18,7 +18,7 @@ import java.util.List;
 public final class Load {
     private static final int INPUTS_AT_ONCE = 8;
 
-    /// What has become of the target.
+    /// How far the target has been changed.
     public enum State {
         UNCHANGED,
         PARTIAL,
@@ -68,7 +68,8 @@ public final class Load {
         return pass.tally();
     }
 
-    /// {@return the target, once it is at rest} Throws if it must be empty and is not.
+    /// {@return the target, once its slots have stable owners} Throws if it must be empty and is
+    /// not.
     Target target() throws IOException {
         Target target = servers.withRetries(progress, () -> new Target(servers));
         long keys = target.sum(ServerInfo::keys);
@@ -114,7 +115,7 @@ public final class Load {
         List<SlotSet> slots = dryRuns.stream().map(DryRunOutput::slots).toList();
         for (int i = 0; i < slots.size(); i++) {
             for (int j = 0; j < i; j++) {
-                // Nothing tells whose value is newer, and the DEL of a slot's old owner would
+                // It is unknown which value is newer, and the DEL of a slot's old owner would
                 // delete the key of its new one.
                 if (slots.get(i).intersects(slots.get(j))) {
                     throw new BackupException(
@@ -132,7 +133,8 @@ public final class Load {
         return trial;
     }
 
-    /// Makes the target ready to be written to. It is looked at again, because the check may have taken long.
+    /// Makes the target ready to be written to. Its state is read again, because the check may have
+    /// taken long.
     Pass prepare(Pass trial, boolean withLog) throws IOException {
         Target target = target();
         if (withLog) {
@@ -189,7 +191,8 @@ public final class Load {
         state = State.COMPLETE;
     }
 
-    /// Does the last step of an import that has failed or was killed.
+    /// Restores the expiry times, which is the last step of an import that has failed or was
+    /// killed.
     public void releaseTimes() throws IOException {
         boolean fields =
                 servers.withRetries(progress, () -> new Target(servers)).hasCommand("HPEXPIRETIME");

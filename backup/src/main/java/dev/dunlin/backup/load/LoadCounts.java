@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
 /// @param keys of snapshots, without those that were left out
 /// @param commands of append-only files and running servers
 /// @param ofClients those commands that no expiry can have caused
-/// @param expired keys that were left out because their time had passed
+/// @param expired keys that were left out because they had expired
 /// @param skipped keys and commands that the options leave out
 /// @param inexactStreams streams that were rebuilt by commands, and may lack pending entries
 public record LoadCounts(

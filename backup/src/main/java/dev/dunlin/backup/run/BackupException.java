@@ -3,7 +3,7 @@ package dev.dunlin.backup.run;
 
 import java.io.IOException;
 
-/// Why a backup, restore or import cannot go on, and what its user can do about it.
+/// Why a backup, restore or import cannot continue, and what its user can do about it.
 public final class BackupException extends IOException {
     /// What a script needs to tell apart.
     public enum Kind {

@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Does the same for several shards at a time.
+/// Runs a task for several shards in parallel.
 public final class Parallel {
     /// The work for one item.
     @FunctionalInterface
@@ -70,7 +70,7 @@ public final class Parallel {
         Thread.yield();
     }
 
-    /// Waits between two looks at something that sends no news.
+    /// Waits between two polls.
     public static void pause(Duration time) throws InterruptedIOException {
         try {
             Thread.sleep(time);

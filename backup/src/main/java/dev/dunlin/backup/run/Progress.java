@@ -4,7 +4,7 @@ package dev.dunlin.backup.run;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
-/// How far the work has come, for whoever shows it.
+/// The progress of a backup, restore or import, for display.
 ///
 /// Thread: any.
 public final class Progress {

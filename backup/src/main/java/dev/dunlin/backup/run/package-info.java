@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What every backup, restore and import needs while it runs.
+/// What backup, restore and import share: errors, progress, parallel tasks and temporary files.
 ///
 /// Read first: [BackupException], [Progress], [Parallel].
 @NullMarked

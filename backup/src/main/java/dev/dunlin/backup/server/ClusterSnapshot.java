@@ -8,10 +8,11 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 
-/// Snapshots of all shards that fit together: each key belongs to exactly one of them.
+/// A consistent set of snapshots, one for each shard: each key belongs to exactly one of them.
 ///
-/// A slot that moved between the beginnings of two snapshots could be missing from both. So all begin together, and count only if the
-/// owners before and after are the same. What moves later does not change a snapshot.
+/// A slot that migrated between the starts of two snapshots could be missing from both. So all
+/// snapshots start together, and are valid only if the slot owners before and after are the same. A
+/// later migration does not change a snapshot.
 public final class ClusterSnapshot implements Closeable {
     /// What the servers are asked for.
     public enum Content {

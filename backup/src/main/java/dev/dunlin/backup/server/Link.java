@@ -84,7 +84,7 @@ public final class Link implements Closeable {
         return ServerInfo.parse(call("INFO").toString());
     }
 
-    /// {@return what it means that the server has refused `what`}
+    /// {@return the error for the user when the server has refused `what`}
     public BackupException error(String what, Refusal refusal) {
         String text = address + " refuses " + what + ": " + refusal.text();
         return switch (refusal.text().split(" ", 2)[0]) {

@@ -24,13 +24,13 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster or a single server, and the way into it.
+/// A cluster or a single server, and the credentials and connections for it.
 ///
-/// Thread: any. Questions share one connection to each server, and are asked one at a time.
+/// Thread: any. Requests share one connection to each server, and are sent one at a time.
 public final class Servers implements Closeable {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
 
-    /// Something that needs a cluster at rest.
+    /// Something that needs a stable cluster.
     @FunctionalInterface
     public interface Attempt<T> {
         T run() throws IOException;
@@ -44,7 +44,7 @@ public final class Servers implements Closeable {
     private final Map<HostPort, Link> links = new HashMap<>();
 
     /// @param seeds `HOST:PORT` of at least one node; the first that answers counts
-    /// @param retryTimeout how long to wait for nodes that are down and slots that move
+    /// @param retryTimeout how long to wait for nodes that are down and for slot migrations
     public Servers(List<String> seeds, NodeLogin login, Duration retryTimeout) throws IOException {
         for (String text : seeds) {
             HostPort seed = HostPort.parse(text);
@@ -113,7 +113,7 @@ public final class Servers implements Closeable {
 
     /// {@return the shards in the order of their slots}
     ///
-    /// @throws Trouble unless each slot has exactly one owner, who has all of its keys
+    /// @throws BackupException unless each slot has exactly one owner, which has all of its keys
     public List<Shard> shards() throws IOException {
         HostPort seed = seed();
         ServerInfo info = ask(seed, Link::info);
@@ -132,7 +132,7 @@ public final class Servers implements Closeable {
             if (!node.isPrimary() || node.slots().isEmpty()) {
                 continue;
             }
-            // The seed's address may be that of a service, behind which all nodes take turns.
+            // The seed's address may be that of a load balancer in front of all nodes.
             HostPort address = node.address() == null ? seed : node.address();
             Shard shard =
                     ask(address, link -> shard(address, link.info(), ownSlots(address, link)));
@@ -222,7 +222,7 @@ public final class Servers implements Closeable {
                 "try again when clusterctl check finds nothing and no slot migration is running");
     }
 
-    /// {@return the result of the first attempt that finds the cluster at rest}
+    /// {@return the result of the first attempt that finds the cluster stable}
     public <T> T withRetries(Progress progress, Attempt<T> attempt) throws IOException {
         long beganNs = System.nanoTime();
         for (int tries = 1; ; tries++) {

@@ -33,7 +33,8 @@ final class Wire implements Closeable {
     private final ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
     private final ByteBuffer unsent = ByteBuffer.allocate(BUFFER_BYTES);
 
-    /// Nodes are reached by address. As between them, the authority of a certificate counts and not its names.
+    /// Nodes are reached by address. As between nodes, the CA of a certificate is verified, but not
+    /// its names.
     Wire(HostPort address, @Nullable SSLContext tls) throws IOException {
         this.address = address;
         try {

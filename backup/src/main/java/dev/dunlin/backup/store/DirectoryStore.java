@@ -22,7 +22,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.Predicate;
 
-/// A store in a folder. Only the owner and the group may read its files, because they hold all data.
+/// A store in a directory. Only the owner and the group may read its files, because they hold all
+/// data.
 public final class DirectoryStore implements Store {
     private static final String UNFINISHED = ".part";
 

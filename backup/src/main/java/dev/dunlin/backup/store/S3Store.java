@@ -29,9 +29,9 @@ public final class S3Store implements Store {
     private final S3Client client;
 
     /// @param url `s3://BUCKET/PREFIX`
-    /// @param endpoint null for that of the variables, or else Amazon's
+    /// @param endpoint null for the endpoint in the environment, or else Amazon S3
     /// @param variables the environment, for credentials and region
-    /// @param scratch the folder for temporary files
+    /// @param scratch the directory for temporary files
     public S3Store(
             String url, @Nullable String endpoint, Map<String, String> variables, Path scratch)
             throws IOException {
@@ -135,7 +135,8 @@ public final class S3Store implements Store {
                                 request.bucket(bucket).key(key(path)).uploadId(uploadId)));
     }
 
-    /// {@return the answer to a request} The library has already repeated what is worth repeating when this throws.
+    /// {@return the answer to a request} When this throws, the SDK has already retried transient
+    /// errors.
     <T> T call(String verb, String path, Parallel.Task<S3Client, T> request) throws IOException {
         String what = "cannot " + verb + " " + address(path) + ": ";
         try {

@@ -8,11 +8,12 @@ import java.io.InputStream;
 import java.util.NavigableMap;
 import java.util.function.Predicate;
 
-/// Files below one place. Paths are relative to it. That of a folder ends with a slash, and that of the place itself is empty.
+/// The files below one directory or S3 prefix. Paths are relative to it. The path of a directory
+/// ends with a slash, and the path of the root is empty.
 ///
-/// Thread: any; each stream and upload belongs to one.
+/// Thread: any; each stream and upload belongs to one thread.
 public interface Store extends Closeable {
-    /// A folder with more entries was not meant for backups.
+    /// A directory with more entries was not meant for backups.
     int ENTRIES_MAX = 200_000;
 
     /// A file that is being written. Closing it before [#commit] discards it.
@@ -26,14 +27,16 @@ public interface Store extends Closeable {
     /// {@return a path as the user would write it}
     String address(String path);
 
-    /// {@return the names and sizes of what is directly in a folder, nothing if there is no such folder}
+    /// {@return the names and sizes of what is directly in a directory, nothing if there is no such
+    /// directory}
     NavigableMap<String, Long> list(String folder) throws IOException;
 
     InputStream read(String path) throws IOException;
 
     Upload write(String path) throws IOException;
 
-    /// Deletes the files of a folder whose names match, finished or not, and the folder if that leaves it empty.
+    /// Deletes the files of a directory whose names match, finished or not, and the directory if
+    /// that leaves it empty.
     void delete(String folder, Predicate<String> names) throws IOException;
 
     /// Throws when a listing has grown beyond [#ENTRIES_MAX].

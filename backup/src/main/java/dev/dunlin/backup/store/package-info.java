@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Where backups are kept: a folder, or a bucket of an S3-compatible store.
+/// Where backups are kept: a directory, or a bucket of an S3-compatible store.
 ///
 /// Read first: [Store], [DirectoryStore], [S3Store].
 @NullMarked

@@ -12,7 +12,7 @@ import dev.dunlin.controlplane.v1.StartWorkflowRequest;
 import dev.dunlin.controlplane.v1.Workflow;
 import java.util.UUID;
 
-/// How every change runs: show the plan, ask for a yes, start it, follow it.
+/// How every change runs: show the plan, ask for confirmation, start it, follow it.
 final class ChangeFlow {
     private final Session session;
     private final Connection connection;
@@ -30,7 +30,7 @@ final class ChangeFlow {
     enum Outcome {
         /// It succeeded.
         DONE,
-        /// It was started, and goes on without this command.
+        /// It was started, and continues without this command.
         DETACHED,
         /// Only shown, or it changes nothing.
         NOT_RUN
@@ -38,7 +38,8 @@ final class ChangeFlow {
 
     /// Carries the plan out as the options say.
     ///
-    /// Throws [CliException] when the answer is no, nobody is there to answer, or the workflow does not succeed.
+    /// Throws [CliException] when the answer is no, there is no terminal to ask at, or the workflow
+    /// does not succeed.
     Outcome run(Plan plan, String commandWithYes) {
         boolean nothing = plan.getStepsCount() == 0;
         if (options.dryRun || nothing) {

@@ -45,7 +45,7 @@ final class DataOptions extends LocalOptions {
             return servers(List.of(seed), login, run);
         }
         var local = new ClusterDirectory(session.directory(this));
-        // Whoever has set DUNLIN_SERVER means another cluster than the local one.
+        // A user who has set DUNLIN_SERVER does not mean the local cluster.
         ClusterState state =
                 local.load()
                         .filter(_ ->

@@ -3,8 +3,9 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.controlplane.v1.Workflow;
 
-/// How far a workflow has come, over restarts of the control plane, which counts anew then: slots from the last finished step until
-/// the nodes have been asked, and keys from zero.
+/// The progress of a workflow across restarts of the control plane. After a restart the control
+/// plane counts again: slots from the last finished step until the nodes have been asked, and keys
+/// from zero.
 final class SeenProgress {
     private int slots;
 

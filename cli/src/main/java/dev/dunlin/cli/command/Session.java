@@ -88,8 +88,8 @@ public record Session(Terminal terminal, Environment environment) {
                 : environment.clusterDirectory();
     }
 
-    /// Throws [CliException] when the cluster was found only by looking upwards, and another copy of Dunlin made it. Whoever names its
-    /// directory means it.
+    /// Throws [CliException] when the cluster was found only by looking upwards, and another copy
+    /// of Dunlin made it. An explicit directory is always accepted.
     void requireOurs(LocalOptions options, ClusterState state) {
         Path home = state.home();
         Path found = directory(options);

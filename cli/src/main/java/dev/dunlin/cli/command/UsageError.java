@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/// What to say about a command line that cannot be understood.
+/// The error message for a command line that cannot be parsed.
 final class UsageError {
     private UsageError() {}
 

@@ -64,12 +64,13 @@ public final class DataRun {
         return Duration.ofNanos(System.nanoTime() - beganNs).toMillis() / 1000.0;
     }
 
-    /// Says what an error would leave behind.
+    /// Sets the description of the state that an error would leave behind.
     public void stateNow(Supplier<String> text) {
         stateNow = text;
     }
 
-    /// @param request asks the work to come to a regular end, and tells whether it can; if not, it is interrupted
+    /// @param request asks the work to finish cleanly, and returns whether it can; if not, the work
+    ///     is interrupted
     public void onSignal(BooleanSupplier request) {
         finish = request;
     }

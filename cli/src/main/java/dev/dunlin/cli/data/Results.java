@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /// What `backup`, `restore` and `import` print at their end.
 public final class Results {
-    /// The same for people and for programs.
+    /// One result, as text and as a document.
     public record Result(String text, Map<String, Object> document) {}
 
     private Results() {}

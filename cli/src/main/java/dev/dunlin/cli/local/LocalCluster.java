@@ -25,7 +25,7 @@ public final class LocalCluster {
     /// A first start may have to build the node first, and a node may have to load its data.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
-    /// How long a process may take to stop when its data is not needed, or when somebody said that it may be killed.
+    /// How long a process may take to stop when its data is not needed, or with `--force`.
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     /// How long a node may load its data. Stopping it earlier would only make the next start as long.
@@ -44,7 +44,7 @@ public final class LocalCluster {
     private final ClusterSecrets secrets;
     private final Processes processes;
 
-    /// `notes` gets a line for people now and then while something takes long.
+    /// `notes` gets a progress line from time to time during a long wait.
     public LocalCluster(ClusterDirectory directory, NodeLauncher launcher, Consumer<String> notes) {
         this(directory, launcher, notes, new NodeLogin("", "", null, null));
     }
@@ -135,7 +135,7 @@ public final class LocalCluster {
     ///
     /// {@return the state with all processes running}
     ///
-    /// If a process does not come up, those that this call started are told to stop again.
+    /// If a process does not come up, those that this call started are asked to stop.
     public ClusterState start(ClusterState state) {
         awaitKilledNodes(state);
         requirePortsFree(state);
@@ -274,7 +274,7 @@ public final class LocalCluster {
         } else if (login.passwordFile() != null) {
             command.addAll(List.of("--password-file", login.passwordFile().toString()));
         }
-        // Not among its arguments, which everybody on this machine can read.
+        // The password is not an argument, which every user on this machine can read.
         var environment =
                 Map.of(
                         "DUNLIN_USER",
@@ -330,13 +330,13 @@ public final class LocalCluster {
         }
     }
 
-    /// Starts the control plane again. Work that it was doing goes on.
+    /// Restarts the control plane. It resumes its running workflows.
     public ClusterState restartControlPlane(ClusterState state) {
         var control =
                 state.processes().stream()
                         .filter(p -> p.kind() == ManagedProcess.Kind.CONTROL_PLANE)
                         .toList();
-        // Its journal survives even that.
+        // Its journal survives a kill too.
         List<String> _ = processes.stop(control, STOP_TIMEOUT);
         return start(state);
     }

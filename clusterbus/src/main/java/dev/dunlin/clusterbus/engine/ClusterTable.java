@@ -310,7 +310,8 @@ final class ClusterTable {
         return null;
     }
 
-    /// {@return whether all slots that we knew `primary` to have went to a successor}
+    /// {@return whether all slots that we knew `primary` to have went to a new primary of its
+    /// shard}
     boolean isReplaced(Node primary) {
         return primary.slotCount() == 0 && newPrimaryOf(primary) != null;
     }

@@ -33,9 +33,10 @@ final class Epochs {
     /// `sender` has announced `configEpoch` as its own. Two primaries must not keep the same one: the one with
     /// the smaller id takes a new one.
     ///
-    /// Redis always does that, and so lets an old primary with the smaller id win its slots back from its successor. Here only a
-    /// primary that may serve takes a new epoch. If both claim the same slots, and the one with the smaller id does nothing for a
-    /// node timeout because it may not serve, the other one takes a new epoch.
+    /// Redis always does that, and so lets an old primary with the smaller id win its slots back
+    /// from the new primary. Here only a primary that may serve takes a new epoch. If both claim
+    /// the same slots, and the one with the smaller id does nothing for a node timeout because it
+    /// may not serve, the other one takes a new epoch.
     void resolveCollision(Node sender, long configEpoch, boolean sameSlots) {
         Node myself = core.myself();
         if (!myself.isPrimary() || !sender.isPrimary() || configEpoch != myself.configEpoch) {
@@ -85,8 +86,9 @@ final class Epochs {
         core.outbox.saveAndSync();
         if (myself.isPrimary()) {
             // Serve under the new epoch only when a majority knows it: a voter that does not could
-            // give the same one to our successor. As after a promotion, each voter gets our claims
-            // first, then a ping on the same link, and its answer confirms our lease.
+            // give the same one to the replica that replaces us. As after a promotion, each voter
+            // gets our claims first, then a ping on the same link, and its answer confirms our
+            // lease.
             lease.underNewEpoch();
             heartbeats.announceToAll();
             heartbeats.pingVoters();

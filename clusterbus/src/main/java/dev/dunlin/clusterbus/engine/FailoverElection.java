@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /// How a replica takes the place of its failed primary (cluster spec, "Replica election and promotion").
 ///
-/// Legal transitions: `idle -> scheduled -> requested -> won`, and back to idle from everywhere: when the attempt expires, when
-/// the primary is well again, or when the role or the primary changed. A vote does not say which attempt it is for, so nothing is
-/// kept from one attempt to the next.
+/// Legal transitions: `idle -> scheduled -> requested -> won`, and back to idle from every state:
+/// when the attempt expires, when the primary has recovered, or when the role or the primary
+/// changed. A vote does not say which attempt it is for, so nothing is kept from one attempt to the
+/// next.
 ///
 /// Redis waits 500 to 1000 ms before it asks, plus 1000 ms per rank, so that the replica with the newest data asks first. Here a
 /// replica does not wait once it knows that it has the newest data: every working sibling has sent its offset since the primary
@@ -81,7 +82,7 @@ final class FailoverElection {
 
     private long retryMs;
 
-    /// When replication from the failed primary began again, or when we learned that it is our primary.
+    /// When replication from the failed primary resumed, or when we learned that it is our primary.
     private long backSinceMs = NEVER;
 
     private boolean linkWasUp;
@@ -181,8 +182,9 @@ final class FailoverElection {
                 && (primary.nominatedUs || (dataIsFresh(primary) && !isJustBack()));
     }
 
-    /// Notes when replication from a failed primary begins again, or for the first time. A replica that slept through a failover
-    /// hears of the winner when that comes back: it lacks all of its writes, and does not know its siblings yet.
+    /// Notes when replication from a failed primary resumes, or starts for the first time. A
+    /// replica that was down during a failover learns of the winner when the winner comes back. The
+    /// replica then lacks all of the winner's writes, and does not know its siblings yet.
     private void watchReturn(Node primary) {
         boolean up = core.status.link() == HostStatus.Link.UP;
         if (!primary.isFailed()) {
@@ -194,7 +196,8 @@ final class FailoverElection {
         followed = primary;
     }
 
-    /// {@return whether replication from the failed primary has just begun again, so that the primary should go on instead}
+    /// {@return whether replication from the failed primary has just resumed, so that the primary
+    /// should stay in place}
     ///
     /// A shard that restarts as a whole still counts as failed for a moment when its primary is there again, and a replica may lack its
     /// last writes. If the others cannot hear the primary, we take its place after all, later.
@@ -223,7 +226,7 @@ final class FailoverElection {
                         + core.config.nodeTimeoutMs() * factor;
     }
 
-    /// As soon as the primary is suspected, its replicas tell each other their offsets.
+    /// As soon as the primary is suspected, its replicas exchange their replication offsets.
     private void askSiblings(Node primary) {
         if (!primary.has(NodeFlags.PFAIL | NodeFlags.FAIL)) {
             siblingsAsked = false;
@@ -353,7 +356,8 @@ final class FailoverElection {
     }
 
     private void request(Node primary) {
-        // The target of a move may still claim slots of ours, and must lose then (ADR 21).
+        // The target of a slot migration may still claim slots of ours, and must lose then (ADR
+        // 21).
         long step = core.status.movingSlots() ? 2 * ClusterCommand.TakeSlots.EPOCHS_AHEAD : 1;
         core.table.raiseCurrentEpoch(core.table.currentEpoch() + step);
         epoch = core.table.currentEpoch();

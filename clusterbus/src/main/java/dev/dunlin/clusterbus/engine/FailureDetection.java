@@ -6,19 +6,24 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.wire.Fail;
 import java.util.List;
 
-/// Decides which nodes are pinged, suspected (PFAIL), failed (FAIL), and well again (cluster spec, "Failure detection").
+/// Decides which nodes are pinged, suspected (PFAIL), failed (FAIL), and recovered (cluster spec,
+/// "Failure detection").
 ///
-/// Legal transitions of a node: `well -> PFAIL` by our own evidence, `PFAIL -> FAIL` by a majority of opinions, `well -> FAIL`
-/// when another node says that a majority agreed, `PFAIL -> well` by a PONG, `FAIL -> well` by a PONG under conditions.
+/// Legal transitions of a node: `healthy -> PFAIL` by our own evidence, `PFAIL -> FAIL` by a
+/// majority of failure reports, `healthy -> FAIL` when another node says that a majority agreed,
+/// `PFAIL -> healthy` by a PONG, `FAIL -> healthy` by a PONG under conditions.
 ///
 /// Two kinds of evidence lead to PFAIL:
 /// - silence: a ping has no answer for a node timeout, and nothing else came in that time either;
-/// - a dead process: for the length of its lease (a third of a node timeout) it sent nothing and we did not confirm its lease; its side
-///   ended the links, and none is left; and at least two connects in a row were refused, the last one just now, or another node answers at its address. One refused
-///   connect, or a restart that is quicker than the lease, is not enough. This counts only where haste helps: for a primary whose
-///   replica is in sync and can take its slots. Any other process has a whole node timeout to come back.
+/// - a dead process: for the length of its lease (a third of a node timeout) it sent nothing and we
+///   did not confirm its lease; its side ended the links, and none is left; and at least two
+///   connects in a row were refused, the last one just now, or another node answers at its address.
+///   One refused connect, or a restart that is quicker than the lease, is not enough. This counts
+///   only where a fast failover is possible: for a primary whose replica is in sync and can take
+///   its slots. Any other process has a whole node timeout to come back.
 ///
-/// Unlike Redis, we do not wait for the next ping to spread a suspicion: the nodes that may agree are told at once.
+/// Unlike Redis, we do not wait for the next ping to spread a suspicion: the nodes that may agree
+/// are notified at once.
 final class FailureDetection {
     private static final int REFUSED_CONNECTS_MIN = 2;
     private static final int RANDOM_PING_SAMPLES = 5;
@@ -33,7 +38,7 @@ final class FailureDetection {
     private final WriteLease lease;
     private long lastRandomPingMs;
 
-    /// Whether there is a new suspicion that other nodes must be told.
+    /// Whether there is a new suspicion to send to other nodes.
     private boolean suspicionToSend;
 
     FailureDetection(
@@ -161,7 +166,8 @@ final class FailureDetection {
         return node.isVoter() || (node.primary == myself && (core.recovering || !lease.held()));
     }
 
-    /// {@return whether its primary seems to be dead, so that everybody wants to know how much data it has}
+    /// {@return whether its primary seems to be dead, so that the other nodes need its replication
+    /// offset}
     private static boolean mayTakeOver(Node node) {
         return node.primary != null && node.primary.isGone();
     }
@@ -225,7 +231,8 @@ final class FailureDetection {
         return false;
     }
 
-    /// Tells the nodes that count opinions: the voters, and the replicas of suspected primaries, which are waiting for the verdict.
+    /// Notifies the nodes that count failure reports: the voters, and the replicas of suspected
+    /// primaries, which are waiting for FAIL.
     private void sendSuspicions() {
         if (!suspicionToSend) {
             return;
@@ -249,7 +256,7 @@ final class FailureDetection {
         decideFailure(node);
     }
 
-    /// `reporter` says that `node` is well.
+    /// `reporter` says that `node` is healthy.
     void withdraw(Node node, Node reporter) {
         if (node.failureReports.remove(reporter.id()) != null) {
             node.touch();
@@ -274,7 +281,8 @@ final class FailureDetection {
         return count;
     }
 
-    /// PFAIL becomes FAIL when a majority of the primaries with slots agrees; our own opinion counts if we are one of them.
+    /// PFAIL becomes FAIL when a majority of the primaries with slots agrees; this node counts if
+    /// it is one of them.
     private void decideFailure(Node node) {
         if (!node.isSuspected() || node.isFailed()) {
             return;

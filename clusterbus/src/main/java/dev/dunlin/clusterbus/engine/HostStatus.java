@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 ///     about a former primary is ignored
 /// @param link state of the replication link
 /// @param sinceMs time of the last byte from the primary when the link is up, of its loss when it is down
-/// @param movingSlots whether a replica's data set says that its primary is moving whole slots
+/// @param movingSlots whether a replica's data set says that its primary is in an atomic slot
+///     migration
 /// @param stamp of the history that `offset` belongs to
 public record HostStatus(
         long offset,

@@ -163,10 +163,10 @@ final class Outbox {
             effects.add(persist);
             saveDueMs = NEVER;
         }
-        // The data of a new primary must be ready before its view brings in clients.
-        // All else comes after the view: a node that loses slots must turn clients away before it
-        // resumes held writes, follows another node or drops keys, or it would acknowledge writes
-        // that its successor never gets.
+        // The data of a new primary must be ready before its view brings in clients. All else comes
+        // after the view: a node that loses slots must turn clients away before it resumes held
+        // writes, follows another node or drops keys, or it would acknowledge writes that the new
+        // primary never gets.
         for (Effect effect : host) {
             if (readiesData(effect)) {
                 effects.add(effect);

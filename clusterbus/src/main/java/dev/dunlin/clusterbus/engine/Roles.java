@@ -146,8 +146,9 @@ final class Roles {
         core.topologyChanged();
     }
 
-    /// A primary has become a replica. If its successor is known to be of the same shard, the slots stay where they are until the
-    /// successor claims them: without an owner in between, clients would be refused for no reason.
+    /// A primary has become a replica. If the new primary is known to be of the same shard, the
+    /// slots stay where they are until the new primary claims them: without an owner in between,
+    /// clients would be refused for no reason.
     private void becameReplica(Node sender, @Nullable Node primary, BusHeader header) {
         if (primary != null && ClusterTable.sameShard(primary, sender)) {
             boolean stale = sender.configEpoch > header.configEpoch();

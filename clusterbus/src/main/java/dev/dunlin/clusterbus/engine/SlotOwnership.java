@@ -186,8 +186,8 @@ final class SlotOwnership {
                         && claimant.slotCount() == 0
                         && sameShard
                         && head.configEpoch < epoch;
-        // One that was away may hear of its successor first, and only then that its other slots
-        // had moved to another shard.
+        // One that was away may hear of the new primary of its shard first, and only then that its
+        // other slots had moved to another shard.
         Node newPrimary =
                 !lost.isEmpty() && head.slotCount() == 0 && !sameShard
                         ? core.table.newPrimaryOf(head)

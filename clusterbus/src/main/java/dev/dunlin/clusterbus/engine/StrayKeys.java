@@ -36,8 +36,9 @@ final class StrayKeys {
         }
     }
 
-    /// Our other slots have probably been migrated since, and we will follow the successor when we hear of that. It may then need
-    /// our data, so we keep it unless a majority lets us go on as a primary.
+    /// Our other slots have probably been migrated since, and we will follow the new primary when
+    /// we hear of that. It may then need our data, so we keep it unless a majority lets us go on as
+    /// a primary.
     void lostToNewPrimary(SlotSet slots) {
         withNewPrimary = withNewPrimary.union(slots);
         lostAtMs = core.nowMs;

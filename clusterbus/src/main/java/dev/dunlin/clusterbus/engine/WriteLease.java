@@ -7,31 +7,38 @@ import java.util.List;
 
 /// Decides until when this primary may serve.
 ///
-/// A Redis primary that has lost the majority keeps serving for about a node timeout, until it notices, and one that wakes up
-/// from a freeze serves at once. Writes that it acknowledges then are lost. Here a primary serves only while a majority of the
-/// primaries with slots, itself included, has answered its pings, each answer counting for [EngineConfig#leaseMs] from the moment
-/// its ping was **sent**. [LeaseGrants] is what the others promise with such an answer, so a failover that Dunlin nodes voted for
-/// cannot finish before the lease of the old primary has run out. With Redis nodes as voters the lease still limits how long an
-/// isolated or frozen primary serves, but they promise nothing.
+/// A Redis primary that has lost the majority keeps serving for about a node timeout, until it
+/// notices, and one that wakes up from a freeze serves at once. Writes that it acknowledges then
+/// are lost. Here a primary serves only while a majority of the primaries with slots, itself
+/// included, has answered its pings, each answer counting for [EngineConfig#leaseMs] from the
+/// moment its ping was **sent**. [LeaseGrants] is what the other nodes promise with such an answer,
+/// so a failover that Dunlin nodes voted for cannot finish before the lease of the old primary has
+/// run out. With Redis nodes as voters the lease still limits how long an isolated or frozen
+/// primary serves, but they promise nothing.
 ///
-/// Legal transitions: `lapsed -> held` with enough confirmations, `held -> held` with each further one, `held -> lapsed` by time
-/// alone, by a freeze, or by voting for our own replacement. After a lapse, an answer with a later epoch than the last one we
-/// served under is held back until it is clear that the epoch was not for our slots: when each replica that we had has confirmed that
-/// it still follows us, or after some time of contact with the majority, in which news would have come. A replica that stays silent
-/// may have won and told nobody. So we take a newer epoch then, or its old data would replace ours when it returns. After a restart
-/// every epoch counts as unexplained.
+/// Legal transitions: `lapsed -> held` with enough confirmations, `held -> held` with each further
+/// one, `held -> lapsed` by time alone, by a freeze, or by voting for our own replacement. After a
+/// lapse, an answer with a later epoch than the last one we served under is held back until it is
+/// clear that the epoch was not for our slots. That is clear when each replica that we had has
+/// confirmed that it still follows us. It is also assumed after a period of contact with the
+/// majority, in which a new owner would have been announced. A replica that stays silent may have
+/// won an election without announcing it. In that case we take a newer epoch, because otherwise its
+/// old data would replace ours when it returns. After a restart every epoch counts as unexplained.
 ///
-/// A primary has an unlimited lease when no other primary has slots, as in a cluster that is just being set up. Two primaries
-/// need each other, as in Redis, where the loss of either makes the cluster fail. A primary without a replica cannot be replaced, so its
-/// lease lasts until that happens ([EngineConfig#aloneMs]): a peer that is away for less than a node timeout does not stop it. This
-/// is so only for pings that were sent without a replica: one that has left may have been elected, and we may be the last to hear of it.
+/// A primary has an unlimited lease when no other primary has slots, as in a cluster that is just
+/// being set up. Two primaries need each other, as in Redis, where the loss of either makes the
+/// cluster fail. A primary without a replica cannot be replaced, so its lease lasts until that
+/// happens ([EngineConfig#aloneMs]): a peer that is away for less than a node timeout does not stop
+/// it. This applies only to pings that were sent while it had no replica: a replica that has left
+/// may have been elected, and we may be the last to hear of it.
 final class WriteLease {
     private static final long NEVER = Long.MAX_VALUE;
 
     /// An epoch before all others.
     static final long NO_EPOCH = -1;
 
-    /// How long news may take if the majority consists of Dunlin nodes, which confirm nothing while their votes can still win.
+    /// How long the announcement of a new owner may take if the majority consists of Dunlin nodes,
+    /// which confirm nothing while their votes can still win.
     private static final long NEWS_MS_MAX = 1000;
 
     private final Core core;
@@ -161,7 +168,7 @@ final class WriteLease {
         }
     }
 
-    /// Works the lease out again from what was confirmed.
+    /// Recomputes the lease from the confirmations.
     void settle() {
         if (!isAlone()) {
             aloneSinceMs = NEVER;

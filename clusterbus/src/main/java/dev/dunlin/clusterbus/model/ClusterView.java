@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// @param myself this node's id
 /// @param nodes every known node including this one and those in handshake, ascending by id
 /// @param owners what each slot is bound to
-/// @param migrating slots of this node that are being moved away, with their targets
-/// @param importing slots that are being moved to this node, with their sources
+/// @param migrating slots of this node that are being migrated away, with their targets
+/// @param importing slots that are being imported by this node, with their sources
 /// @param health the state that `CLUSTER INFO` shows, and the reason for it
 /// @param currentEpoch the cluster's logical clock as known here
 /// @param lease until when this node may serve as a primary

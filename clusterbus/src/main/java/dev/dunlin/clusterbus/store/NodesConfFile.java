@@ -18,13 +18,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// nodes.conf on disk. It is replaced as a whole, so a reader finds either the old or the new state, also after a crash.
+/// nodes.conf on disk. It is replaced atomically, so a reader finds either the old or the new
+/// state, also after a crash.
 ///
-/// Most changes are not synced, as that takes time. A power cut may then leave the file empty or incomplete, and the node would
-/// come back as another one. So the last synced state is kept beside it (`nodes.conf.synced`), and is read instead.
+/// Most changes are not synced, as that takes time. A power cut may then leave the file empty or
+/// incomplete, and the node would come back with a new id. So the last synced state is kept beside
+/// it (`nodes.conf.synced`), and is read instead.
 ///
-/// A short file that is not the synced one is overwritten with a single write: file systems make a rename over a file wait for its
-/// content, and a slot that moves is saved five times.
+/// A short file that is not the synced one is overwritten with a single write: file systems make a
+/// rename over a file wait for its content, and each slot migration saves the file five times.
 ///
 /// The lock is on a separate file (`nodes.conf.lock`), because a lock on nodes.conf itself would be lost when that is replaced.
 ///
@@ -35,10 +37,10 @@ public final class NodesConfFile implements AutoCloseable {
     /// A cluster of ten thousand nodes has a file of 3 MB.
     private static final long BYTES_MAX = 64L * 1024 * 1024;
 
-    /// Nothing, zeros, or the id of a node, as far as it was written.
+    /// What a truncated file can start with: nothing, zeros, or a part of a node id.
     private static final Pattern BEGINNING = Pattern.compile("[0-9a-f]{0,40}([\\x00 ]|$)");
 
-    /// So much is written completely or not at all when the process dies.
+    /// A write of up to this size is atomic if the process dies.
     private static final int PAGE_BYTES = 4096;
 
     private final Path file;
@@ -119,7 +121,7 @@ public final class NodesConfFile implements AutoCloseable {
     /// {@return what the file holds, or null when it is missing or empty, as it is for a new node}
     public @Nullable PersistedState load() throws IOException, NodesConfException {
         if (!Files.exists(file)) {
-            // Who deletes the file wants another node.
+            // An operator who deletes the file wants a new node identity.
             Files.deleteIfExists(synced);
             return null;
         }
@@ -138,8 +140,9 @@ public final class NodesConfFile implements AutoCloseable {
         return state;
     }
 
-    /// {@return whether a power cut has left only zeros or the beginning of the file, without the epochs at its end} What somebody has
-    /// written is not cut off, however broken: it is refused.
+    /// {@return whether a power cut has left only zeros or the beginning of the file, without the
+    /// epochs at its end} A file that was edited by hand does not count as truncated; if it is
+    /// invalid, it is refused.
     private static boolean isCutOff(Path file) throws IOException {
         if (Files.size(file) > BYTES_MAX) {
             return false;

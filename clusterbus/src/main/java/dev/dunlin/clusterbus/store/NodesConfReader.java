@@ -275,7 +275,8 @@ final class NodesConfReader {
                     }
                     humanNodename = value.isEmpty() ? null : value;
                 }
-                // The port of the other protocol than that of the port in front.
+                // The second client port: the TLS port if the port in front is plain, and the
+                // reverse.
                 case NodesConf.TLS_PORT, NodesConf.TCP_PORT -> {
                     secondaryPort = port(value);
                     swapped = secondaryPort != 0 && tls == part.startsWith(NodesConf.TLS_PORT);

@@ -11,7 +11,7 @@ import java.util.List;
 
 /// Reads a text file with certificates or secrets, whichever system has saved it.
 public final class SmallFile {
-    /// All public authorities together take a twentieth of this.
+    /// The certificates of all public CAs together take a twentieth of this.
     private static final int BYTES_MAX = 4 << 20;
 
     private SmallFile() {}

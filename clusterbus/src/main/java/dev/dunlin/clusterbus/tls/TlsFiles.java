@@ -19,10 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The PEM files of one end of a TLS connection.
 ///
-/// @param certificate its own certificate, followed by those of intermediate authorities; null for a client that shows none
+/// @param certificate its own certificate, followed by those of intermediate CAs; null for a client
+///     without a certificate
 /// @param key the private key of that certificate; it may be in the same file
 /// @param passphrase of the key; empty if the key is not encrypted
-/// @param caFile certificates of the authorities that it trusts
+/// @param caFile certificates of the certificate authorities (CAs) that it trusts
 /// @param caDirectory a directory with more of them; files without a certificate are skipped
 public record TlsFiles(
         @Nullable Path certificate,

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What [TlsFiles] held when they were read. Two of these are equal if nothing in the files has changed.
 ///
-/// @param chain the own certificate first; empty for a client that shows none
+/// @param chain the own certificate first; empty for a client without a certificate
 /// @param key null exactly if `chain` is empty
 /// @param authorities empty if no file names any
 public record TlsMaterial(
@@ -24,7 +24,7 @@ public record TlsMaterial(
         authorities = List.copyOf(authorities);
     }
 
-    /// {@return what shows the certificate to a peer}
+    /// {@return the key managers that present the certificate to a peer}
     public KeyManagerFactory keyManagers() {
         try {
             KeyStore store = emptyStore();
@@ -39,7 +39,8 @@ public record TlsMaterial(
         }
     }
 
-    /// {@return what checks a peer's certificate} Without authorities it trusts those of the JDK.
+    /// {@return the trust managers that verify a peer's certificate} Without CAs it trusts those of
+    /// the JDK.
     public TrustManagerFactory trustManagers() {
         try {
             KeyStore store = emptyStore();

@@ -122,7 +122,7 @@ public final class BusLink {
         }
     }
 
-    /// Closes the link and tells the listener.
+    /// Closes the link and notifies the listener.
     private void fail(boolean byPeer) {
         boolean wasOpen = state == State.OPEN;
         close();

@@ -15,7 +15,7 @@ public interface LinkGuard {
     /// @param inbound whether the peer has opened the connection
     void protect(Channel channel, boolean inbound);
 
-    /// {@return whether a connection from this address is looked at at all}
+    /// {@return whether a connection from this address is accepted at all}
     default boolean admits(SocketAddress peer) {
         return true;
     }

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A warning about something that strangers can cause as often as they like. It is logged at most once in ten seconds.
+/// A warning about something that unauthenticated peers can cause as often as they like. It is
+/// logged at most once in ten seconds.
 ///
 /// Thread: any.
 public final class RareWarning {

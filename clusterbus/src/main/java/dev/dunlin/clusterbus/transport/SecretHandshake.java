@@ -25,8 +25,9 @@ import java.util.Arrays;
 ///                                <- proof
 /// ```
 ///
-/// A proof signs the role of its sender and both greetings, so it can be neither replayed nor sent back. The caller proves first: a stranger who connects gets
-/// nothing to try guesses on. A peer that stops halfway is dropped like any silent link.
+/// A proof signs the role of its sender and both greetings, so it can be neither replayed nor sent
+/// back. The caller proves first: an unauthenticated peer gets no material for offline guessing. A
+/// peer that stops halfway is dropped like any silent link.
 ///
 /// Thread: the bus loop.
 public final class SecretHandshake extends ChannelDuplexHandler {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The connections of the cluster bus, which carry messages and keep limits but know none of the cluster's rules.
+/// The connections of the cluster bus, which carry messages and enforce limits but know none of the
+/// cluster's rules.
 ///
 /// Read [BusLink] first, one connection; then [BusNetwork], which opens them; then [FrameDecoder], which turns bytes into messages.
 @NullMarked

@@ -6,18 +6,20 @@ import org.jspecify.annotations.Nullable;
 
 /// Gives each caller a role.
 ///
-/// @param tokens the current tokens; null without a token file, and then a token that is sent does not count
+/// @param tokens the current tokens; null without a token file, and then a token that is sent is
+///     ignored
 /// @param local the role of a caller without a token who comes over loopback
 /// @param remote the role of any other caller without a token
 public record AccessRules(@Nullable Supplier<Tokens> tokens, Role local, Role remote) {
     /// Everybody may do everything.
     public static final AccessRules OPEN = new AccessRules(null, Role.ADMIN, Role.ADMIN);
 
-    /// {@return the rules for a control plane that was started so}
+    /// {@return the rules that follow from the control plane's options}
     ///
     /// @param anonymous the role without a token, null if none was chosen
-    /// @param certified whether every caller has shown a certificate
-    /// @param holdsSecret whether the control plane has a secret of the nodes, which it must not lend to strangers
+    /// @param certified whether every caller has presented a client certificate
+    /// @param holdsSecret whether the control plane has credentials for the nodes, which
+    ///     unauthenticated callers must not be able to use
     public static AccessRules of(
             @Nullable Supplier<Tokens> tokens,
             @Nullable Role anonymous,

@@ -11,7 +11,7 @@ public enum Role {
     NONE,
     /// May read status, findings, plans and workflows.
     VIEWER,
-    /// May move slots and fail over.
+    /// May migrate slots and fail over.
     OPERATOR,
     /// May create the cluster, and add and remove nodes.
     ADMIN;

@@ -23,7 +23,8 @@ public final class Tokens {
 
     private Tokens() {}
 
-    /// Throws `IllegalArgumentException` with the number of the entry that is wrong, but none of its words.
+    /// Throws `IllegalArgumentException` with the number of the entry that is wrong, but not its
+    /// content.
     public static Tokens parse(List<String> lines) {
         var tokens = new Tokens();
         for (String line : lines) {
@@ -66,7 +67,8 @@ public final class Tokens {
                 .orElseThrow(() -> new IllegalArgumentException("it holds no token"));
     }
 
-    /// {@return whose token it is. Every token is compared in full, so the time tells nothing about how close a guess was}
+    /// {@return the caller that owns the token. Every token is compared in full, so timing reveals
+    /// nothing about a guess}
     Optional<Caller> ownerOf(String token) {
         byte[] shown = token.getBytes(UTF_8);
         Caller owner = null;

@@ -37,13 +37,13 @@ public final class AccessInterceptor implements ServerInterceptor {
     private final Consumer<SocketAddress> admitted;
     private final Audit audit = new Audit();
 
-    /// `admitted` is told the address of each caller who has a role.
+    /// `admitted` receives the address of each caller who has a role.
     public AccessInterceptor(AccessRules rules, Consumer<SocketAddress> admitted) {
         this.admitted = admitted;
         this.rules = rules;
     }
 
-    /// {@return the service behind this gate}
+    /// {@return the service with this interceptor in front of it}
     ///
     /// Throws `IllegalStateException` if one of its methods has no role.
     public ServerServiceDefinition guard(BindableService service) {

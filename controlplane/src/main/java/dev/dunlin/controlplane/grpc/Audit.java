@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs who has ordered a change, and who was turned away.
+/// Logs who has ordered a change, and who was denied.
 ///
 /// Thread: any.
 final class Audit {

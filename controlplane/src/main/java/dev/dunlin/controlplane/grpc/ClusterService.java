@@ -28,7 +28,8 @@ public final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplB
     private final WorkflowRunner runner;
     private final Supplier<String> upkeep;
 
-    /// `upkeep` returns what is being done to keep the cluster in its wanted state; empty text when nobody does that.
+    /// `upkeep` returns what is being done to keep the cluster in its wanted state; empty text
+    /// without a reconciler.
     public ClusterService(Changes changes, WorkflowRunner runner, Supplier<String> upkeep) {
         this.changes = changes;
         this.runner = runner;

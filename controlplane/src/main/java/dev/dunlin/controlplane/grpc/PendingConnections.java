@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
 
 /// Limits the connections of the gRPC port, which gRPC itself does not.
 ///
-/// A connection is a stranger's until a caller with a role has used it. When there are too many of those, the oldest is closed, so
-/// that strangers who hold connections open can neither use up the memory nor keep others out.
+/// A connection counts as unauthenticated until a caller with a role has used it. When there are
+/// too many unauthenticated connections, the oldest is closed. So idle connections can neither
+/// exhaust the memory nor lock callers out.
 ///
 /// Thread: its own serves all connections; any may call [#admitted].
 public final class PendingConnections implements AutoCloseable {
@@ -54,7 +55,7 @@ public final class PendingConnections implements AutoCloseable {
         connections++;
         unauthenticated.put(channel, channel.remoteAddress());
         if (unauthenticated.size() > UNAUTHENTICATED_MAX || connections > CONNECTIONS_MAX) {
-            // Past the handlers, whose polite farewell would wait for the stranger.
+            // Bypass the handlers: a graceful close would wait for the peer.
             var _ = unauthenticated.pollFirstEntry().getKey().pipeline().firstContext().close();
         }
         var _ = channel.closeFuture().addListener(_ -> onClosed(channel));

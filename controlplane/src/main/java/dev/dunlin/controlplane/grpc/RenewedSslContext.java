@@ -14,9 +14,11 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSessionContext;
 
-/// The server's end of TLS, with the certificates of the moment at which a caller connects. If they name authorities, callers must show a certificate.
+/// The server's end of TLS, with the certificates of the moment at which a caller connects. If they
+/// include CAs, callers must present a certificate.
 ///
-/// A renewal replaces the whole context. With new keys in the old one, a caller whose authority was removed could still resume a session.
+/// A renewal replaces the whole context. With new keys in the old one, a caller whose CA was
+/// removed could still resume a session.
 ///
 /// Thread: any.
 public final class RenewedSslContext extends SslContext {

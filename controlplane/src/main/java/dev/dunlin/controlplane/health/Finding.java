@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
-/// Something that is not as it should be.
+/// A problem that a health check has found.
 ///
 /// @param object what it is about: a node, slots, the cluster
 /// @param evidence what was seen
@@ -11,7 +11,7 @@ public record Finding(
     /// How bad it is.
     public enum Severity {
         INFO,
-        /// Works, but a further failure would hurt.
+        /// The cluster works, but is at risk if something else fails.
         WARN,
         /// Some data cannot be served, or the nodes contradict each other.
         ERROR

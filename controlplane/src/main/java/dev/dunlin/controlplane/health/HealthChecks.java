@@ -43,7 +43,7 @@ public final class HealthChecks {
 
     /// {@return what is wrong, the worst first}
     ///
-    /// While a workflow is `moving` slots it is normal that some are open.
+    /// Open slots are normal while a workflow migrates slots (`moving`).
     public static List<Finding> run(ClusterSnapshot snapshot, boolean moving) {
         var checks = new HealthChecks(snapshot, moving);
         checks.slots();
@@ -88,7 +88,8 @@ public final class HealthChecks {
         }
     }
 
-    /// Finds slots that more than one node claims. Gossip normally settles this by epoch; if the conflict lasts, it cannot.
+    /// Finds slots that more than one node claims. Gossip normally resolves this by epoch. A
+    /// conflict that lasts needs an operator.
     private void ownerConflicts() {
         var claimed = SlotSet.EMPTY;
         for (Report report : snapshot.reports().values()) {
@@ -110,7 +111,7 @@ public final class HealthChecks {
         }
     }
 
-    /// Open slots that are alike: the same node has them open towards the same peer, and the same command settles them.
+    /// Slots that one node has open towards one peer, and that the same command closes.
     ///
     /// @param command the command without its slots, empty when there is none
     private record OpenSlotGroup(NodeId holder, String state, String command) {
@@ -154,7 +155,8 @@ public final class HealthChecks {
         };
     }
 
-    /// {@return whether the node has only old keys of this slot. It cannot be told while the owner is silent}
+    /// {@return whether the node has only stale keys of this slot. That is unknown while the owner
+    /// does not answer}
     private boolean isLeftOver(ClusterNode holder, OpenSlot open) {
         return topology.isLeftOver(holder, open)
                 && topology.ownerOf(open.slot())
@@ -162,9 +164,10 @@ public final class HealthChecks {
                         .isPresent();
     }
 
-    /// {@return the command that closes an open slot: it finishes the move if that is still possible, else its owner keeps the slot}
+    /// {@return the command that closes an open slot: it finishes the migration if that is still
+    /// possible, else its owner keeps the slot}
     ///
-    /// A move from the owner to a node with old keys would bring back what was deleted since.
+    /// A migration from the owner to a node with stale keys would bring back deleted keys.
     private String settleCommand(OpenSlot open, ClusterNode holder) {
         var owner = topology.ownerOf(open.slot());
         if (owner.isEmpty() || snapshot.silence(owner.get().address()).isPresent()) {

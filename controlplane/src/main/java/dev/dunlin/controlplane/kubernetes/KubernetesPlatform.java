@@ -25,7 +25,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Looks at the StatefulSets of one Helm release, restarts its pods, and deletes shards that are no longer wanted.
+/// Reads the StatefulSets of one Helm release, restarts its pods, and deletes shards that are no
+/// longer wanted.
 ///
 /// Objects are always requested by name: the pod's Role allows nothing else.
 ///
@@ -38,9 +39,10 @@ public final class KubernetesPlatform implements Platform {
 
     private static final String ORDERED = "Ordered";
 
-    /// How long the Services of a dropped shard stay after its pods have ended. Clients that were connected to such a pod try to
-    /// connect again. While its Service is there they are refused at once and ask the other nodes; after that their packets get
-    /// no answer, and each attempt takes its full time-out.
+    /// How long the Services of a dropped shard stay after its pods have ended. Clients that were
+    /// connected to such a pod reconnect. While the Service exists, they are refused at once and
+    /// ask the other nodes. Without it their packets are dropped, and each attempt runs into its
+    /// timeout.
     private static final long REFUSING_NS = 10_000_000_000L;
 
     private static final int FORBIDDEN = 403;
@@ -67,7 +69,8 @@ public final class KubernetesPlatform implements Platform {
         this.volumes = new Volumes(client, namespace);
     }
 
-    /// {@return the platform for the release called `name` in this pod's namespace, with this pod's rights}
+    /// {@return the platform for the release called `name` in this pod's namespace, with this pod's
+    /// permissions}
     public static KubernetesPlatform ofThisPod(String name) {
         KubernetesClient client = new KubernetesClientBuilder().build();
         return new KubernetesPlatform(client, client.getNamespace(), name, System::nanoTime);

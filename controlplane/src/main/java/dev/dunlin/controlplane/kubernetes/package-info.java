@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// How the control plane deals with nodes that Kubernetes runs, with a StatefulSet for each shard.
+/// Manages nodes that run in Kubernetes, with one StatefulSet for each shard.
 ///
 /// Read [KubernetesPlatform] first; then [ShardNames], what the objects are called; then [Volumes], how volumes grow.
 @NullMarked

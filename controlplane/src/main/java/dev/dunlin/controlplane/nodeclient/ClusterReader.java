@@ -29,7 +29,7 @@ public final class ClusterReader {
     private final NodeClient client;
     private final Round round;
 
-    /// `threads` provides the threads for each round of questions.
+    /// `threads` provides the threads for each round of requests.
     public ClusterReader(NodeClient client, Supplier<ExecutorService> threads) {
         this.client = client;
         this.round = new Round(threads);
@@ -52,7 +52,7 @@ public final class ClusterReader {
                     alone = readFrom(view, seed);
                 }
             } catch (NodeException e) {
-                // That a password is missing says more than that another node is down.
+                // An authentication error is more useful to report than a node that is down.
                 last = last != null && last.reason() == Reason.DENIED ? last : e;
             }
         }
@@ -81,8 +81,8 @@ public final class ClusterReader {
         return new ClusterSnapshot(join(first, reports), reports);
     }
 
-    /// A node that lost its volume comes back at its old address with another id, and knows nothing about the cluster. Then the
-    /// member that we expected there counts as silent.
+    /// A node that lost its volume comes back at its old address with another id, and knows nothing
+    /// about the cluster. Then the member that we expected there counts as unreachable.
     private Report report(HostPort address, Set<NodeId> expected) {
         try {
             var view = new ArrayList<ClusterNode>();

@@ -337,7 +337,8 @@ public final class LettuceNodeClient implements NodeClient {
         return deleted;
     }
 
-    /// Sends a command for one key with ASKING, which applies only to the next command on the connection. Other threads use that too.
+    /// Sends a command for one key with ASKING, which applies only to the next command on the
+    /// connection. Other threads share the connection.
     private <T> T asking(
             HostPort node,
             StatefulRedisConnection<byte[], byte[]> connection,

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out what MIGRATE has to be told about its target: the password and the port.
+/// Finds the arguments that MIGRATE needs for its target: the password and the port.
 ///
 /// Thread: any.
 final class MigrateArguments {

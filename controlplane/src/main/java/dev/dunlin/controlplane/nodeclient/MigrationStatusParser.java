@@ -11,11 +11,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Reads the answer to CLUSTER GETSLOTMIGRATIONS: for each move, the names of its fields and their values in turn.
+/// Reads the answer to CLUSTER GETSLOTMIGRATIONS: for each migration, the names of its fields and
+/// their values in turn.
 final class MigrationStatusParser {
     private MigrationStatusParser() {}
 
-    /// {@return the moves from and to the node, in the order of the answer}
+    /// {@return the migrations from and to the node, in the order of the answer}
     ///
     /// @throws IllegalArgumentException when the answer makes no sense
     static List<MigrationStatus> parse(List<Object> reply) {

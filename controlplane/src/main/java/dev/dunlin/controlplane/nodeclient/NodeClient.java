@@ -36,11 +36,11 @@ public interface NodeClient extends AutoCloseable {
     /// {@return the node's view of the cluster, including the node itself, with the flag `myself`}
     List<ClusterNode> clusterNodes(HostPort node) throws NodeException;
 
-    /// A move of whole slots, which the nodes at both ends carry out by themselves.
+    /// The status of an atomic slot migration, which source and target carry out by themselves.
     ///
-    /// @param text why it has failed, or how far it is
+    /// @param text why it has failed, or its current phase
     record MigrationStatus(SlotSet slots, NodeId target, State state, String text) {
-        /// Where it stands.
+        /// The state of the migration.
         public enum State {
             RUNNING,
             ARRIVED,
@@ -65,7 +65,8 @@ public interface NodeClient extends AutoCloseable {
 
     void replicate(HostPort node, NodeId primary) throws NodeException;
 
-    /// Makes the node leave: it forgets everybody, and a replica drops its data. It keeps its id.
+    /// Makes the node leave: it forgets all other nodes, and a replica drops its data. It keeps its
+    /// id.
     void resetSoft(HostPort node) throws NodeException;
 
     /// CLUSTER RESET HARD: the node gets a new id too, so that nodes that have just been told to forget the old one accept it.
@@ -78,14 +79,17 @@ public interface NodeClient extends AutoCloseable {
     /// Does the same at many nodes at once. {@return the failures}
     List<NodeException> setSlotEverywhere(Collection<HostPort> nodes, int slot, SlotState state);
 
-    /// Tells a primary to move slots to another one (CLUSTER MIGRATESLOTS). Older servers do not know the command. The move goes on
-    /// after the answer; see [#slotMigrations].
+    /// Starts an atomic slot migration from this primary to another (CLUSTER MIGRATESLOTS). Older
+    /// servers do not know the command. The migration continues after the reply; see
+    /// [#slotMigrations].
     void migrateSlots(HostPort node, SlotSet slots, NodeId target) throws NodeException;
 
-    /// {@return the moves of whole slots from and to this node that it remembers, the latest first}
+    /// {@return the atomic slot migrations from and to this node that it still lists, the latest
+    /// first}
     List<MigrationStatus> slotMigrations(HostPort node) throws NodeException;
 
-    /// Ends all moves of whole slots away from this node. It keeps these slots, unless they have arrived already.
+    /// Cancels all atomic slot migrations from this node. It keeps these slots, unless they have
+    /// arrived already.
     void cancelSlotMigrations(HostPort node) throws NodeException;
 
     /// {@return the numbered databases in which the node has keys} Redis has only number 0 in a cluster, Valkey may have more.

@@ -158,7 +158,8 @@ final class NodeConnections implements AutoCloseable {
                             .withPort(place.node().port())
                             .withDatabase(place.database())
                             .withSsl(credentials.tls() != null)
-                            // Nodes are reached by address. As between them, the authority counts.
+                            // Nodes are reached by address. As between nodes, only the CA is
+                            // verified.
                             .withVerifyPeer(SslVerifyMode.CA)
                             // Without these Lettuce sends no CLIENT SETINFO, which needs a right.
                             .withLibraryName("")

@@ -51,7 +51,7 @@ public final class NodeException extends Exception {
             this.transientFailure = transientFailure;
         }
 
-        /// {@return whether looking again and retrying can help}
+        /// {@return whether reading the cluster's state again and retrying can help}
         public boolean isTransient() {
             return transientFailure;
         }

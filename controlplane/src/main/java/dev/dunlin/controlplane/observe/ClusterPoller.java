@@ -15,15 +15,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Looks at the cluster every few seconds. So a scrape never waits for a node, and many scrapes put no load on the nodes.
+/// Polls the cluster every few seconds, so that a scrape never waits for a node, and frequent
+/// scrapes put no load on the nodes.
 ///
-/// Thread: looks on its own; any may read.
+/// Thread: polls on its own thread; any thread may read the result.
 public final class ClusterPoller implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterPoller.class);
     private static final long INTERVAL_SECONDS = 5;
 
     /// @param snapshot null when no node answered
-    /// @param unixMs 0 before the first look
+    /// @param unixMs 0 before the first poll
     record Poll(@Nullable ClusterSnapshot snapshot, List<Finding> findings, long unixMs) {}
 
     private final Changes changes;
@@ -33,7 +34,7 @@ public final class ClusterPoller implements AutoCloseable {
                     Thread.ofVirtual().name("lookout").factory());
     private volatile Poll last = new Poll(null, List.of(), 0);
 
-    /// Begins to look.
+    /// Starts polling.
     public ClusterPoller(Changes changes, WorkflowRunner runner) {
         this.changes = changes;
         this.runner = runner;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What the control plane shows to monitoring: metrics, probes and the format of its log.
+/// Monitoring of the control plane: metrics, health probes and the log format.
 ///
 /// Read [HttpPages] first, then [ClusterMetrics], then [ClusterPoller].
 @NullMarked

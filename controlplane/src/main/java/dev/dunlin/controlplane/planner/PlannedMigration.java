@@ -4,5 +4,5 @@ package dev.dunlin.controlplane.planner;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 
-/// Slots that go from one shard to another.
+/// Slots that a plan migrates from one shard to another.
 public record PlannedMigration(NodeId source, NodeId target, SlotSet slots) {}

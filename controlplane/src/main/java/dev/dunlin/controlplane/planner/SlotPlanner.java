@@ -13,15 +13,15 @@ import java.util.Map;
 
 /// Decides which slots go where.
 ///
-/// It moves as few slots as the goal allows, and among equal choices keeps ranges whole: it takes what adjoins the
-/// target's own slots, then whole small ranges, then the end of a larger one. Ties go to the smaller id, so the same
-/// input always gives the same moves.
+/// It moves as few slots as the goal allows, and among equal choices keeps ranges whole: it takes
+/// what adjoins the target's own slots, then whole small ranges, then the end of a larger one. Ties
+/// go to the smaller id, so the same input always gives the same migrations.
 public final class SlotPlanner {
     private static final double EPSILON = 1e-6;
 
     private SlotPlanner() {}
 
-    /// {@return the moves that give each shard its share by weight}
+    /// {@return the migrations that give each shard its share by weight}
     ///
     /// There are none when every shard is within `threshold` (0.02 is two percent) of its share already, unless a shard of weight
     /// 0 still owns something. Throws `IllegalArgumentException` when all weights are 0.
@@ -33,7 +33,8 @@ public final class SlotPlanner {
         return settle(shards, goals);
     }
 
-    /// {@return the moves that bring `count` slots to `target`, taken from each source in proportion to what it has}
+    /// {@return the migrations that bring `count` slots to `target`, taken from each source in
+    /// proportion to what it has}
     ///
     /// Throws `IllegalArgumentException` when the sources have fewer.
     public static List<PlannedMigration> reshard(
@@ -56,7 +57,8 @@ public final class SlotPlanner {
         return settle(all, goals);
     }
 
-    /// {@return the moves that bring exactly `slots` to `target`, one per owner; slots that it owns already are skipped}
+    /// {@return the migrations that bring exactly `slots` to `target`, one per owner; slots that it
+    /// owns already are skipped}
     public static List<PlannedMigration> moveExactly(
             List<ShardSlots> shards, NodeId target, SlotSet slots) {
         var moves = new ArrayList<PlannedMigration>();
@@ -129,8 +131,8 @@ public final class SlotPlanner {
         for (ShardSlots shard : shards) {
             double share = share(shard, total, weights);
             double off = Math.abs(shard.slots().count() - share);
-            // At least one whole slot has to move, so a shard that is off by less
-            // is as good as it gets.
+            // At least one whole slot has to move, so a shard that is off by less counts as
+            // balanced.
             if (off >= 1 && off > share * threshold) {
                 return false;
             }
@@ -178,7 +180,8 @@ public final class SlotPlanner {
         return takes;
     }
 
-    /// A shard while moves are being planned: what it owns so far, and how many slots it has too many (or, if negative, too few).
+    /// A shard while migrations are being planned: what it owns so far, and how many slots it has
+    /// too many (or, if negative, too few).
     private static final class Account {
         private final NodeId primary;
         private SlotSet owned;
@@ -191,7 +194,8 @@ public final class SlotPlanner {
         }
     }
 
-    /// Turns goals into moves: the largest surplus feeds the largest deficit until nothing is left over.
+    /// Turns goals into migrations: the largest surplus feeds the largest deficit until nothing is
+    /// left over.
     private static List<PlannedMigration> settle(
             List<ShardSlots> shards, Map<NodeId, Integer> goals) {
         var accounts =

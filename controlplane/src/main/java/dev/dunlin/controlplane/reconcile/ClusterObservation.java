@@ -5,12 +5,12 @@ import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.topology.Topology;
 import java.util.Map;
 
-/// Everything that one look at the cluster has found, for [Rules] to decide on.
+/// The state of the cluster and its platform at one moment, for [Rules] to decide on.
 ///
 /// @param members the nodes that the cluster knows; empty when there is no cluster yet
 /// @param nodes what is at each place of the layout
 /// @param agreed whether every node that answers sees the same cluster, whole and serving
-/// @param migrationInterrupted whether the last move of slots for the layout did not finish
+/// @param migrationInterrupted whether the last slot migration for the layout did not finish
 /// @param platform what the platform says about the nodes' processes
 public record ClusterObservation(
         Topology members,

@@ -6,8 +6,8 @@ import dev.dunlin.controlplane.topology.HostPort;
 import java.util.List;
 import java.util.Map;
 
-/// What to do next: nothing, wait, or one change. A change may be interrupted at any point; the next look at the
-/// cluster then leads to a new decision.
+/// What to do next: nothing, wait, or one change. A change may be interrupted at any point; the
+/// next observation of the cluster then leads to a new decision.
 public sealed interface Decision {
     /// {@return what it does and why, for people}
     String text();

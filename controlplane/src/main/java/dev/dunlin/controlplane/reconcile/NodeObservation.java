@@ -3,7 +3,7 @@ package dev.dunlin.controlplane.reconcile;
 
 import dev.dunlin.clusterbus.model.NodeId;
 
-/// What was found at a place of the [Layout].
+/// What was found at one address of the [Layout].
 public sealed interface NodeObservation {
     /// No node answers there. It may come back with its data.
     ///

@@ -44,7 +44,7 @@ final class Observer {
             agreed = snapshot.agreed();
             inSync = inSync(snapshot);
         } catch (NodeException _) {
-            // No node answers, so the seats are silent too, and say why.
+            // No node answers, so every address is unreachable too, and carries the reason.
         }
         var nodes = new HashMap<HostPort, NodeObservation>();
         for (var entry : found.entrySet()) {

@@ -23,7 +23,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a cluster in the state that its [Layout] describes: looks, decides on one change, carries it out, looks again.
+/// Keeps a cluster in the state that its [Layout] describes: it observes the cluster, decides on
+/// one change, carries it out, and repeats.
 ///
 /// It holds no state that matters: the [WorkflowRunner] resumes a change that was interrupted, and this class cancels it if the
 /// layout has changed in the meantime.
@@ -37,8 +38,8 @@ public final class Reconciler implements AutoCloseable {
     private static final Duration PAUSE_MAX = Duration.ofMinutes(2);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-    /// The pause after a look, in multiples of the time that the look took: even in a large cluster, looking
-    /// takes a tenth of the time at most.
+    /// The pause after an observation, as a multiple of its duration. Even in a large cluster,
+    /// observing takes at most a tenth of the time.
     private static final int PAUSE_PER_OBSERVATION = 9;
 
     private final Layout layout;
@@ -53,7 +54,8 @@ public final class Reconciler implements AutoCloseable {
     private volatile String status = "reading the cluster's state for the first time";
     private int failures;
 
-    /// Whether a move of slots was refused for lack of memory since the cluster was last as wanted.
+    /// Whether a slot migration was refused for lack of memory since the cluster was last as
+    /// wanted.
     private boolean lacksRoom;
 
     /// The id of the workflow that this reconciler started last, empty once its end was seen.
@@ -111,7 +113,7 @@ public final class Reconciler implements AutoCloseable {
         return one.compareTo(other) >= 0 ? one : other;
     }
 
-    /// {@return how long to wait before the next look}
+    /// {@return how long to wait before the next observation}
     Duration turn() {
         try {
             Optional<Workflow.Status> running = runner.running().stream().findFirst();
@@ -181,7 +183,8 @@ public final class Reconciler implements AutoCloseable {
         started = changes.start(plan, "", reason(), 0).status().id();
     }
 
-    /// Resumes the last change of this reconciler if it has failed. While a failed move has slots open, new plans are refused.
+    /// Resumes the last change of this reconciler if it has failed. While a failed migration has
+    /// slots open, new plans are refused.
     ///
     /// {@return whether there was one to resume}
     private boolean goOn() throws Refused, IOException {

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides on the one change that brings a cluster nearer to its [Layout].
 ///
-/// The most urgent change comes first: every shard gets its copies, then slots go to their shards, then what is not
-/// wanted is removed, and restarts come last, when nothing else is missing. Data is never given up while a place
-/// that may hold it does not answer.
+/// The most urgent change comes first. The order is: add missing replicas, migrate slots, remove
+/// unwanted nodes, restart outdated nodes. Data is never given up while a place that may hold it
+/// does not answer.
 final class Rules {
     private final Layout layout;
     private final ClusterObservation observation;
@@ -72,8 +72,9 @@ final class Rules {
         return new Decision.Converged();
     }
 
-    /// {@return the next step of a rolling restart, in place of a `move` for which the nodes lacked memory} New settings may raise their
-    /// limits. An open slot must not meet a failover, so then the move stays first.
+    /// {@return the next step of a rolling restart, in place of a `move` for which the nodes lacked
+    /// memory} New settings may raise their limits. A failover must not happen while a slot is
+    /// open, so in that case the migration stays first.
     static Decision restartBefore(Decision move, Layout layout, ClusterObservation observation) {
         boolean open =
                 observation.members().primaries().stream()
@@ -125,8 +126,8 @@ final class Rules {
                 + " FLUSHALL and CLUSTER RESET there";
     }
 
-    /// Restarts a node that does not answer, whatever the others do: nobody is served by it, and perhaps it
-    /// cannot start with its old settings.
+    /// Restarts a node that does not answer, whatever the state of the others. It serves no
+    /// clients, and may be unable to start with its old settings.
     private @Nullable Decision restartOfSilent() {
         for (HostPort place : layout.places()) {
             if (observation.platform().outdated().contains(place)
@@ -273,8 +274,9 @@ final class Rules {
         return null;
     }
 
-    /// Moves slots, but only if a wanted shard has none or an unwanted one still has some, and then until all shards have their
-    /// share. Otherwise slots that people have moved by hand stay where they are.
+    /// Migrates slots, but only if a wanted shard has none or an unwanted one still has some, and
+    /// then until all shards have their share. Otherwise slots that an operator has migrated stay
+    /// where they are.
     private @Nullable Decision slots() {
         var weights = new LinkedHashMap<NodeId, Double>();
         leaders.values().forEach(leader -> weights.put(leader.id(), 1.0));

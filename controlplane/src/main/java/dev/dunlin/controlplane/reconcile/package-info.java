@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Keeps a cluster in its wanted state, by one change at a time.
+/// Keeps a cluster in its desired state, one change at a time.
 ///
-/// Read [Reconciler] first, the loop that carries out changes; then [Rules], which decides on the next one; then
-/// [Observer], which looks at the cluster.
+/// Read [Reconciler] first, the loop that carries out changes; then [Rules], which decides on the
+/// next one; then [Observer], which reads the state of the cluster.
 @NullMarked
 package dev.dunlin.controlplane.reconcile;
 

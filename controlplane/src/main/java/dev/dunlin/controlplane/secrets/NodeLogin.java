@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How to log in at nodes, as options and environment say it.
+/// How to log in at nodes, according to the options and the environment.
 ///
 /// @param user empty for the user `default`
 /// @param password empty for none; counts only without a file
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param tls null for plain connections
 public record NodeLogin(
         String user, String password, @Nullable Path passwordFile, @Nullable TlsFiles tls) {
-    /// {@return whether it opens nodes that a stranger could not use}
+    /// {@return whether it gives access that an unauthenticated client does not have}
     public boolean hasSecret() {
         return !password.isEmpty() || passwordFile != null || (tls != null && tls.key() != null);
     }
@@ -28,7 +28,7 @@ public record NodeLogin(
         return new Passwords(password.isEmpty() ? List.of() : List.of(password));
     }
 
-    /// Does not tell the password, because this may end up in a log.
+    /// Leaves out the password, because this may end up in a log.
     @Override
     public String toString() {
         return "the login of " + (user.isEmpty() ? "default" : user);

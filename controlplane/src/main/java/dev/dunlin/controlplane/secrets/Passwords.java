@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The passwords that a node may want, in the order in which to try them. There are several while one is being renewed.
+/// The passwords that a node may require, in the order in which to try them. There are several
+/// while one is being rotated.
 public record Passwords(List<String> all) {
     /// Each wrong password costs a connection.
     private static final int COUNT_MAX = 16;

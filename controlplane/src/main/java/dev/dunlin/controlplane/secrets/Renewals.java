@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/// Reads files of secrets again every second.
+/// Reloads the files of passwords, tokens and certificates every second.
 ///
-/// Thread: any; the files are read again on a thread of its own.
+/// Thread: any; the files are reloaded on a thread of its own.
 public final class Renewals implements AutoCloseable {
     private final Set<String> unusable = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService timer =
@@ -42,7 +42,7 @@ public final class Renewals implements AutoCloseable {
             return value;
         } catch (IOException | RuntimeException e) {
             unusable.add(what);
-            // An unchecked exception would end the timer's task without a word.
+            // An unchecked exception would end the timer's task silently.
             throw new IOException(e.getMessage(), e);
         }
     }

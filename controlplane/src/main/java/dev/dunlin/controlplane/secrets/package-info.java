@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Passwords, tokens and certificates as files hold them, and their renewal while the process runs.
+/// The files of passwords, tokens and certificates, and how they are reloaded while the process
+/// runs.
 ///
 /// Read [Renewals] first, then [NodeLogin], then [Passwords].
 @NullMarked

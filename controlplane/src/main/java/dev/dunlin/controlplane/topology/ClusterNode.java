@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param busPort port of its cluster bus
 /// @param primary the node it replicates, null for a primary
 /// @param connected whether the node that was asked has a link to it
-/// @param openSlots slots in the middle of a move; known only for the node that was asked
+/// @param openSlots slots that are migrating or importing; known only for the node that was asked
 public record ClusterNode(
         NodeId id,
         @Nullable HostPort address,
@@ -36,7 +36,7 @@ public record ClusterNode(
         return flags.isPrimary();
     }
 
-    /// {@return whether nobody says that the node is down, and it is fully introduced}
+    /// {@return whether the node is neither suspected nor failed, and has finished its handshake}
     public boolean isUsable() {
         return !flags.isFailed()
                 && !flags.isHandshake()

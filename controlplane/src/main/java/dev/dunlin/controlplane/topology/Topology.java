@@ -81,7 +81,7 @@ public record Topology(List<ClusterNode> nodes) {
     /// {@return whether `holder` imports a slot that its owner is not migrating to it} Its keys of that slot are stale: it has loaded
     /// them from old files, or the owner has served the slot without them since.
     ///
-    /// Both have to have been asked: only they know their marks.
+    /// Both nodes must have answered, because only a node itself reports its open slots.
     public boolean isLeftOver(ClusterNode holder, OpenSlot open) {
         return open instanceof OpenSlot.Importing
                 && ownerOf(open.slot())
@@ -109,7 +109,8 @@ public record Topology(List<ClusterNode> nodes) {
         return assigned.build();
     }
 
-    /// {@return a short name of this arrangement: ids, addresses, roles and slots, but not health or epochs}
+    /// {@return a short hash of this topology: ids, addresses, roles and slots, but not health or
+    /// epochs}
     public String fingerprint() {
         var text = new StringBuilder();
         for (ClusterNode node : nodes) {

@@ -12,10 +12,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves slots as a whole, which the nodes do by themselves where both ends know how (CLUSTER MIGRATESLOTS). Many slots go together, and
-/// clients never find one half moved.
+/// Atomic slot migration (CLUSTER MIGRATESLOTS), which source and target carry out by themselves if
+/// both support it. Slots migrate in groups, and clients never see a slot half migrated.
 ///
-/// It stops at the first failure. [SlotMigration] then retries, or moves the rest key by key.
+/// It stops at the first failure. [SlotMigration] then retries, or migrates the rest key by key.
 ///
 /// Thread: that of the workflow.
 final class AtomicMigration {
@@ -39,7 +39,7 @@ final class AtomicMigration {
     private SlotSet arrived = SlotSet.EMPTY;
     private int slotsAtOnce = SLOTS_START;
 
-    /// Whether the source may be moving slots now.
+    /// Whether the source may be migrating slots now.
     private boolean ordered;
 
     AtomicMigration(
@@ -62,7 +62,8 @@ final class AtomicMigration {
         return arrived;
     }
 
-    /// Moves the slots, in groups. After a failure it cancels the migration that may still be running.
+    /// Migrates the slots in groups. After a failure it cancels the migration that may still be
+    /// running.
     void migrate(SlotSet slots) throws NodeException, Failure.StepCancelled, InterruptedException {
         try {
             awaitEarlier(slots);
@@ -103,7 +104,7 @@ final class AtomicMigration {
         return first.build();
     }
 
-    /// Waits for moves that a control plane has begun before it died.
+    /// Waits for migrations that a control plane started before it died.
     private void awaitEarlier(SlotSet slots)
             throws NodeException, Failure.StepCancelled, InterruptedException {
         while (context.client().slotMigrations(source).stream()

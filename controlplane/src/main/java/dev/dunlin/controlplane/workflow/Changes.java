@@ -20,7 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
-/// Every change that can be made to a cluster: looks at the cluster, plans, and starts plans that still fit the cluster.
+/// Every change that can be made to a cluster: it reads the cluster's state, makes plans, and
+/// starts a plan if the cluster has not changed since.
 ///
 /// Thread: any; calls ask the nodes and block.
 public final class Changes {
@@ -187,7 +188,7 @@ public final class Changes {
         return checked(RebalanceSlots.plan(topology, byId, threshold, skipEmpty), snapshot);
     }
 
-    /// Plans to move `count` slots, or exactly `slots` when that is not empty.
+    /// Plans to migrate `count` slots, or exactly `slots` when that is not empty.
     public Plan reshard(List<String> sources, String target, int count, SlotSet slots)
             throws Refused {
         var snapshot = settled();

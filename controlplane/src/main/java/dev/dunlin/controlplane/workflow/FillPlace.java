@@ -7,7 +7,8 @@ import dev.dunlin.controlplane.topology.Topology;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Puts a node where a shard needs one: a new copy, the first node of a new shard, or the successor of one that lost its data.
+/// Puts a node where a shard needs one: a new copy, the first node of a new shard, or the
+/// replacement for a node that lost its data.
 ///
 /// None of these plans waits until the node has its data: that can take any amount of time, and nothing here depends on it.
 final class FillPlace {

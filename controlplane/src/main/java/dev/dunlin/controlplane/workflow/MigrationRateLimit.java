@@ -3,13 +3,14 @@ package dev.dunlin.controlplane.workflow;
 
 import java.time.Duration;
 
-/// Keeps the moves of a workflow within its limit of slots a second, which can change at any time.
+/// Keeps the slot migrations of a workflow within its limit of slots a second, which can change at
+/// any time.
 ///
 /// Thread: that of the workflow.
 final class MigrationRateLimit {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    /// How often a waiting move checks whether the limit was changed.
+    /// How often a waiting migration checks whether the limit was changed.
     private static final long LIMIT_POLL_NS = 200_000_000L;
 
     /// Slots that move together are at most this share of a second's.

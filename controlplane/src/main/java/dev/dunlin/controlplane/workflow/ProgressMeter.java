@@ -6,9 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Measures a move: rates, and the time that is left.
 ///
-/// A slot costs a fixed handful of commands and each key costs its share of a batch, so the two costs are averaged separately
-/// (exponentially, the newest counts most), and the time left is their sum over what remains. If most keys are in a few slots,
-/// the quick move of the empty ones does not distort the estimate.
+/// A slot costs a fixed handful of commands and each key costs its share of a batch, so the two
+/// costs are averaged separately (exponentially, the newest counts most), and the time left is
+/// their sum over what remains. If most keys are in a few slots, the quick migration of the empty
+/// ones does not distort the estimate.
 ///
 /// Thread: that of the workflow. Readers get immutable [Progress] values.
 final class ProgressMeter {

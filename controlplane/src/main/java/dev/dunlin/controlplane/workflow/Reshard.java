@@ -14,18 +14,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Moves a number of slots, or exactly these slots, to one shard.
+/// Plans the migration of a number of slots, or of exactly these slots, to one shard.
 final class Reshard {
     private Reshard() {}
 
-    /// What to move.
+    /// What to migrate.
     sealed interface Amount {
         record Count(int slots) implements Amount {}
 
         record Exactly(SlotSet slots) implements Amount {}
     }
 
-    /// Plans the move from `sources`, or from every other primary when there are none.
+    /// Plans the migration from `sources`, or from every other primary when there are none.
     static Plan plan(
             Topology topology, List<ClusterNode> sources, ClusterNode target, Amount amount)
             throws Refused {
@@ -99,7 +99,8 @@ final class Reshard {
         }
     }
 
-    /// `slots` may contain open ones if they are open towards this target: that is how an interrupted move is finished.
+    /// `slots` may contain open ones if they are open towards this target: that is how an
+    /// interrupted migration is finished.
     private static List<PlannedMigration> exactly(
             Topology topology, List<ShardSlots> from, ClusterNode target, SlotSet slots)
             throws Refused {
@@ -159,7 +160,8 @@ final class Reshard {
         return steps;
     }
 
-    /// {@return moves for slots that have arrived at the target but are still open at some node, in order to close them}
+    /// {@return migrations for slots that have arrived at the target but are still open at some
+    /// node, in order to close them}
     private static List<PlannedMigration> leftOpen(
             Topology topology, List<ShardSlots> from, ClusterNode target, SlotSet slots) {
         var arrived = slots.intersect(target.slots());

@@ -9,7 +9,7 @@ import java.time.Duration;
 /// @param firstPause pause after the first failure; doubled after each further one
 /// @param pauseMax longest pause
 /// @param deadline how long a step waits for something to become true
-/// @param poll pause between two looks while waiting
+/// @param poll pause between two polls while waiting
 public record RetryPolicy(
         int attemptsMax, Duration firstPause, Duration pauseMax, Duration deadline, Duration poll) {
     /// Long enough for a failover at the default node timeout of 15 s, and for a restart of a node.

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Turns the planner's moves into steps, and into the table people see.
+/// Turns the planner's migrations into steps, and into the table people see.
 final class SlotChanges {
     private SlotChanges() {}
 

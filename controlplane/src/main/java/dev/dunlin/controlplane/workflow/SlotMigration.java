@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves slots: as a whole where both ends know how (see [AtomicMigration]), and all others key by key, in the order redis-cli uses, one at a
-/// time:
+/// Carries out one slot migration step. It migrates atomically if source and target support it
+/// ([AtomicMigration]). Otherwise it migrates key by key, one slot at a time, in the order that
+/// redis-cli uses:
 ///
 /// ```
 /// target   SETSLOT s IMPORTING source      (first the target: from here on it takes ASKING)
@@ -34,8 +35,9 @@ import org.slf4j.LoggerFactory;
 /// others   SETSLOT s NODE target           (they would learn it from gossip as well)
 /// ```
 ///
-/// After every error it looks again which nodes lead the two shards and which owns the slot, so it survives a failover at either
-/// end. Between slots nothing is open; a slot in the middle of its move serves clients all the time through ASK.
+/// After every error it checks again which nodes are the primaries of the two shards and which node
+/// owns the slot, so it survives a failover at either end. Between slots nothing is open; a slot
+/// that is being migrated serves clients all the time through ASK.
 ///
 /// Thread: that of the workflow.
 final class SlotMigration {
@@ -54,7 +56,7 @@ final class SlotMigration {
     private final MigrationRateLimit rateLimit;
     private final TargetGuard guard;
 
-    /// Null before the first look at the nodes.
+    /// Null before the first [#refresh].
     private @Nullable MigrationTarget targetShard;
 
     /// Whether the copy at the source is the newer one whenever both ends hold a key.
@@ -80,9 +82,9 @@ final class SlotMigration {
                 id, null, null, 0, NodeFlags.NONE, null, 0, false, SlotSet.EMPTY, List.of());
     }
 
-    /// What one slot needs, as seen by a fresh look at the nodes.
+    /// What one slot needs, according to the latest [#refresh].
     private enum Need {
-        /// The source owns it: move it.
+        /// The source owns it: migrate it.
         MOVE,
         /// The target owns it, but some node still has it open.
         SETTLE,
@@ -110,7 +112,7 @@ final class SlotMigration {
 
     /// Retries after failures that may pass. Key by key is the last resort, because a slot stays open if that is interrupted.
     ///
-    /// @return what is left to be moved key by key
+    /// @return what is left to be migrated key by key
     private Sorted migrateAtomically(Sorted first)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         var failures = new Failures();
@@ -191,10 +193,10 @@ final class SlotMigration {
         };
     }
 
-    /// What the slots of this step need, as seen by a fresh look at the nodes.
+    /// What the slots of this step need, according to the latest [#refresh].
     ///
-    /// @param closed to be moved, and open at no node
-    /// @param open to be moved, and open somewhere
+    /// @param closed to be migrated, and open at no node
+    /// @param open to be migrated, and open somewhere
     /// @param unsettled see [Need#SETTLE]
     private record Sorted(SlotSet done, SlotSet closed, SlotSet open, SlotSet unsettled) {
         SlotSet pending() {
@@ -496,7 +498,8 @@ final class SlotMigration {
         }
     }
 
-    /// Looks at all nodes again, to find the leaders of both shards and all other primaries.
+    /// Reads the state of all nodes again, to find the primaries of both shards and all other
+    /// primaries.
     ///
     /// Both ends have to answer, because only they know which slots they have open.
     private Topology refresh(SlotSet slots) throws NodeException, Failure.StepFailed {
@@ -601,7 +604,7 @@ final class SlotMigration {
         return false;
     }
 
-    /// The state of a slot after its move was given up.
+    /// The state of a slot after its migration was given up.
     ///
     /// @param clean whether it is closed
     private record Left(boolean clean, String text) {}

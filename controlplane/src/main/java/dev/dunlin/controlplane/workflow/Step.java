@@ -94,7 +94,7 @@ public sealed interface Step {
         }
     }
 
-    /// Moves slots with their keys while clients go on.
+    /// Migrates slots with their keys, without downtime.
     ///
     /// @param targetName the target's address, for people
     record MigrateSlots(

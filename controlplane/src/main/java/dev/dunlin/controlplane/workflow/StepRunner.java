@@ -17,21 +17,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries out one step: looks how far it has come, does what is missing, looks again.
+/// Carries out one step: it checks the state of the nodes, does what is missing, and checks again.
 ///
-/// [SlotMigration] does this for the move of slots.
+/// [SlotMigration] does this for slot migration.
 final class StepRunner {
     private static final Logger LOG = LoggerFactory.getLogger(StepRunner.class);
 
-    /// An introduction that got lost is repeated after this time.
+    /// A CLUSTER MEET that had no effect is repeated after this time.
     private static final long REPEAT_NS = 2_000_000_000L;
 
-    /// If the node had to redirect no client for this long, then every client that uses one of the moved keys more often
-    /// than that knows the new owner. This has to be longer than five seconds, because some libraries wait that long before
-    /// they look at the cluster again.
+    /// If the node had to redirect no client for this long, then every client that uses one of the
+    /// moved keys more often than that knows the new owner. This has to be longer than five
+    /// seconds, because some libraries wait that long before they refresh their slot map.
     private static final long CLIENTS_QUIET_NS = 10_000_000_000L;
 
-    /// The longest time to wait for clients, because some never look at the cluster again.
+    /// The longest time to wait for clients, because some never refresh their slot map.
     private static final long CLIENTS_TIMEOUT_NS = 25_000_000_000L;
 
     private static final int DROPPED_KEYS_MAX = 100;
@@ -165,8 +165,8 @@ final class StepRunner {
                 () -> {
                     ClusterNode self = self(context, step.replica());
                     var topology = context.snapshot().topology();
-                    // The primary may have failed over in the meantime;
-                    // then the replica follows its successor.
+                    // The primary may have failed over in the meantime; then the replica follows
+                    // the new primary.
                     var leader = ShardRef.of(topology, step.primary().id()).leader(topology);
                     var wanted = leader.map(ClusterNode::id).orElse(step.primary().id());
                     if (wanted.equals(self.primary())) {
@@ -412,7 +412,8 @@ final class StepRunner {
                                 "clusterctl status");
                     }
                     long nowNs = context.pacer().nowNs();
-                    // A node gives up a failover after five seconds; then it has to be told again.
+                    // A node gives up a failover after five seconds; then the command has to be
+                    // repeated.
                     if (askedNs[0] == Long.MIN_VALUE || nowNs - askedNs[0] >= 3 * REPEAT_NS) {
                         context.client()
                                 .failover(

@@ -17,8 +17,9 @@ import org.slf4j.LoggerFactory;
 
 /// Runs workflows, one at a time, and records each step before the next begins.
 ///
-/// [#resume] goes on with the workflows that were running, according to the journal, when the control plane stopped. Closing
-/// stops their threads without a record in the journal, so for a workflow it is the same as a crash.
+/// [#resume] continues the workflows that were running, according to the journal, when the control
+/// plane stopped. Closing stops their threads without a record in the journal, so for a workflow it
+/// is the same as a crash.
 ///
 /// Thread: any; each running workflow has a virtual thread.
 public final class WorkflowRunner implements AutoCloseable {
@@ -80,8 +81,8 @@ public final class WorkflowRunner implements AutoCloseable {
                                 long changedMs) -> {
                     if (state == Workflow.State.CANCELLED
                             && workflow.status().state() == Workflow.State.RUNNING) {
-                        // The first release could lose the record of the request when a step ended
-                        // at the same moment.
+                        // An older journal may lack the record of the cancel request, if a step
+                        // ended at the same moment.
                         workflow.moveTo(Workflow.State.CANCELLING, null, changedMs);
                     }
                     workflow.moveTo(state, failure, changedMs);
@@ -157,7 +158,7 @@ public final class WorkflowRunner implements AutoCloseable {
         }
     }
 
-    /// Limits how fast slots move, at once and for a later retry as well; 0 lifts the limit.
+    /// Limits the rate of slot migration, at once and for a later retry as well; 0 lifts the limit.
     public synchronized Workflow limit(String id, int slotsPerSecondMax)
             throws Refused, IOException {
         requireLimit(slotsPerSecondMax);
@@ -190,7 +191,8 @@ public final class WorkflowRunner implements AutoCloseable {
                 .toList();
     }
 
-    /// Asks a workflow to stop. It ends soon, and leaves no slot half moved if it can. A workflow that has ended stays as it is.
+    /// Asks a workflow to stop. It ends soon, and leaves no slot open if it can. A workflow that
+    /// has ended stays as it is.
     public synchronized Workflow cancel(String id) throws Refused, IOException {
         Workflow workflow = require(id);
         if (workflow.status().state() == Workflow.State.RUNNING) {
