@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param token empty for none
 /// @param tls null for a plain connection
-/// @param serverName the name that the control plane's certificate must have; empty for the host that is dialled
+/// @param serverName the name that the control plane's certificate must have; empty for the host
+///     that is dialled
 public record ClientCredentials(String token, @Nullable TlsMaterial tls, String serverName) {
     /// For a control plane that requires neither a token nor TLS.
     public static final ClientCredentials NONE = new ClientCredentials("", null, "");

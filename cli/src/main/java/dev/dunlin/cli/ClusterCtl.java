@@ -44,8 +44,8 @@ public final class ClusterCtl {
         System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");
     }
 
-    /// Java cannot tell which streams are terminals, so the launcher says so: `-Ddunlin.tty=012` names the descriptors, and
-    /// `-Ddunlin.columns=80` is the width of stdout.
+    /// Java cannot tell which streams are terminals, so the launcher says so: `-Ddunlin.tty=012`
+    /// names the descriptors, and `-Ddunlin.columns=80` is the width of stdout.
     static Terminal systemTerminal() {
         String tty = System.getProperty("dunlin.tty", "");
         boolean out = tty.contains("1");

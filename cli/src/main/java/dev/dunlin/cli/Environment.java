@@ -42,8 +42,9 @@ public record Environment(Path workingDirectory, Path home, Map<String, String> 
 
     /// {@return the directory of the local cluster, whether it exists or not}
     ///
-    /// `DUNLIN_DIR` when set; else `.dunlin/cluster` in the nearest directory upwards that has one, but not beyond the root of the
-    /// project that the user is in (where `.git` is, or this clusterctl); else below that root; else here.
+    /// `DUNLIN_DIR` when set; else `.dunlin/cluster` in the nearest directory upwards that has one,
+    /// but not beyond the root of the project that the user is in (where `.git` is, or this
+    /// clusterctl); else below that root; else here.
     public Path clusterDirectory() {
         if (!variable("DUNLIN_DIR").isEmpty()) {
             return workingDirectory.resolve(variable("DUNLIN_DIR")).normalize();
@@ -59,7 +60,8 @@ public record Environment(Path workingDirectory, Path home, Map<String, String> 
         return workingDirectory.resolve(CLUSTER_DIRECTORY);
     }
 
-    /// {@return where an in-process control plane keeps the journal of the cluster that `seed` belongs to}
+    /// {@return where an in-process control plane keeps the journal of the cluster that `seed`
+    /// belongs to}
     public Path seedDirectory(String seed) {
         String state = variable("XDG_STATE_HOME");
         Path base =

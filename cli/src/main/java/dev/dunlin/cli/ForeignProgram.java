@@ -15,7 +15,8 @@ public final class ForeignProgram {
 
     private ForeignProgram() {}
 
-    /// {@return text that names the usual owner of this port, to be appended to an error; empty if none is known}
+    /// {@return text that names the usual owner of this port, to be appended to an error; empty if
+    /// none is known}
     public static String hint(int port) {
         return port == AIRPLAY_PORT ? " (on macOS, AirPlay Receiver uses this port)" : "";
     }
@@ -27,7 +28,8 @@ public final class ForeignProgram {
                 : "ss -ltnp";
     }
 
-    /// {@return the error for the user if `server` (`HOST:PORT`) answered in HTTP/1 or RTSP instead of gRPC}
+    /// {@return the error for the user if `server` (`HOST:PORT`) answered in HTTP/1 or RTSP instead
+    /// of gRPC}
     static Optional<CliException> explain(String server, Status status) {
         for (String protocol : List.of("HTTP", "RTSP")) {
             // Netty reports the first five bytes of such an answer as a hex dump.

@@ -14,7 +14,8 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Writes a man page for clusterctl and for each of its commands, from the texts of `--help`. The build of the packages runs it.
+/// Writes a man page for clusterctl and for each of its commands, from the texts of `--help`. The
+/// build of the packages runs it.
 public final class ManualPages {
     private ManualPages() {}
 

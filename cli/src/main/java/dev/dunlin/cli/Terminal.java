@@ -7,13 +7,15 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Optional;
 
-/// Where a command reads and writes. Data goes to `out`; everything that is only for people goes to `err`.
+/// Where a command reads and writes. Data goes to `out`; everything that is only for people goes to
+/// `err`.
 ///
 /// @param interactive whether somebody can answer questions: stdin and stderr are terminals
 /// @param outIsTerminal whether stdout is a terminal
 /// @param errIsTerminal whether stderr is a terminal
 /// @param color whether to use colours: stdout is a terminal and `NO_COLOR` is not set
-/// @param columns how many characters fit on a line of stdout, 0 when it is no terminal or does not tell
+/// @param columns how many characters fit on a line of stdout, 0 when it is no terminal or does not
+///     tell
 public record Terminal(
         BufferedReader in,
         PrintStream out,

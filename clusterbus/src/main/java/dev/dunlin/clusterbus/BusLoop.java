@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
 
 /// Feeds events to the engine, one at a time, and carries out its effects in order.
 ///
-/// An event that arises while effects are being carried out (such as a connection that fails at once) waits until all of
-/// them are done. Effects are carried out one after the other on one thread, so a message that follows an [Effect.Persist] is
-/// sent only once the state is on disk.
+/// An event that arises while effects are being carried out (such as a connection that fails at
+/// once) waits until all of them are done. Effects are carried out one after the other on one
+/// thread, so a message that follows an [Effect.Persist] is sent only once the state is on disk.
 ///
 /// Thread: the bus loop, except [#view] and [#failure].
 final class BusLoop {
@@ -205,7 +205,8 @@ final class BusLoop {
         }
     }
 
-    /// Filters out events about links that the engine has already given up; such an event can still have been queued.
+    /// Filters out events about links that the engine has already given up; such an event can still
+    /// have been queued.
     private boolean isCurrent(Event event) {
         return switch (event) {
             case Event.ConnectFailed failed -> links.remove(failed.link()) != null;
@@ -270,7 +271,8 @@ final class BusLoop {
         }
     }
 
-    /// Stops at once and for good: after a vote that may not be on disk, or a broken invariant, silence is the only safe course.
+    /// Stops at once and for good: after a vote that may not be on disk, or a broken invariant,
+    /// silence is the only safe course.
     private void fail(Throwable cause) {
         LOG.error("cluster bus stopped", cause);
         failure = cause;

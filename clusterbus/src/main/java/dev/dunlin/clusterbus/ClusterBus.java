@@ -52,10 +52,11 @@ import org.slf4j.LoggerFactory;
 ///         `------- view() reads one volatile field
 /// ```
 ///
-/// The bus loop never waits for the data loop, so a slow command does not make the node look dead; a data loop that hangs
-/// longer than the node timeout does.
+/// The bus loop never waits for the data loop, so a slow command does not make the node look dead;
+/// a data loop that hangs longer than the node timeout does.
 ///
-/// Thread: all methods may be called from any thread but the bus loop's own; [#execute] waits for the bus loop.
+/// Thread: all methods may be called from any thread but the bus loop's own; [#execute] waits for
+/// the bus loop.
 public final class ClusterBus implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterBus.class);
 
@@ -68,7 +69,8 @@ public final class ClusterBus implements AutoCloseable {
             CommandResult.error(
                     "The cluster bus did not answer in time, the command may still take effect");
 
-    /// The most published bytes that can be on their way to the bus loop. Beyond that messages are dropped, as on a link that is full.
+    /// The most published bytes that can be on their way to the bus loop. Beyond that messages are
+    /// dropped, as on a link that is full.
     private static final long PUBLISH_BYTES_IN_FLIGHT_MAX =
             Math.min(65L * 1024 * 1024, Runtime.getRuntime().maxMemory() / 4);
 
@@ -90,12 +92,14 @@ public final class ClusterBus implements AutoCloseable {
     private final AtomicLong publishBytesInFlight = new AtomicLong();
     private final AtomicLong publishesDropped = new AtomicLong();
 
-    /// Starts the bus: locks and reads nodes.conf (or creates a new identity), listens, and connects to the nodes it knows.
+    /// Starts the bus: locks and reads nodes.conf (or creates a new identity), listens, and
+    /// connects to the nodes it knows.
     ///
-    /// Call this once the data set is loaded, because peers can cause keys to be deleted at once. Returns when the first view is published.
+    /// Call this once the data set is loaded, because peers can cause keys to be deleted at once.
+    /// Returns when the first view is published.
     ///
-    /// Throws `NodesConfException` when nodes.conf is broken or in use, `IOException` when it cannot be read or written, or
-    /// the port is taken.
+    /// Throws `NodesConfException` when nodes.conf is broken or in use, `IOException` when it
+    /// cannot be read or written, or the port is taken.
     public static ClusterBus start(BusConfig config, ClusterHost host, BusTransport transport)
             throws IOException, NodesConfException {
         return start(config, host, transport, new SteadyClock());
@@ -215,7 +219,8 @@ public final class ClusterBus implements AutoCloseable {
         return stats;
     }
 
-    /// {@return how many published messages were dropped because too many were on their way to the bus loop}
+    /// {@return how many published messages were dropped because too many were on their way to the
+    /// bus loop}
     public long publishesDropped() {
         return publishesDropped.get();
     }
@@ -227,7 +232,8 @@ public final class ClusterBus implements AutoCloseable {
 
     /// Carries out a CLUSTER command and waits for its answer; [#view] then shows what it changed.
     ///
-    /// Waits at most ten seconds, then returns an error. Only a disk that hangs should take that long.
+    /// Waits at most ten seconds, then returns an error. Only a disk that hangs should take that
+    /// long.
     public CommandResult execute(ClusterCommand command) {
         Invariant.check(!loop.inEventLoop(), "the bus loop would wait for itself");
         var answer = new CompletableFuture<CommandResult>();
@@ -247,9 +253,11 @@ public final class ClusterBus implements AutoCloseable {
         }
     }
 
-    /// Sends a message to subscribers on other nodes: on all of them or, when `sharded`, on those of this shard.
+    /// Sends a message to subscribers on other nodes: on all of them or, when `sharded`, on those
+    /// of this shard.
     ///
-    /// {@return whether it is on its way; a message is dropped when it is too long or too much is under way already}
+    /// {@return whether it is on its way; a message is dropped when it is too long or too much is
+    /// under way already}
     public boolean publish(boolean sharded, PublishBody body) {
         long bytes =
                 (long) PUBLISH_OVERHEAD_BYTES + body.channel().length() + body.payload().length();
@@ -267,8 +275,8 @@ public final class ClusterBus implements AutoCloseable {
         });
     }
 
-    /// Asks the host for its [ClusterHost#status] now instead of with the next tick. Cheap enough to be called whenever a
-    /// replica's offset moves while a manual failover is under way.
+    /// Asks the host for its [ClusterHost#status] now instead of with the next tick. Cheap enough
+    /// to be called whenever a replica's offset moves while a manual failover is under way.
     public void statusChanged() {
         if (reportPending.compareAndSet(false, true)
                 && !submit(() -> {
@@ -284,7 +292,8 @@ public final class ClusterBus implements AutoCloseable {
         submit(() -> bus.feed(new Event.WritesPaused(offset, clock.nowMs())));
     }
 
-    /// Tells the bus that the host noticed by itself that it was frozen. The lease must be confirmed again before the host serves.
+    /// Tells the bus that the host noticed by itself that it was frozen. The lease must be
+    /// confirmed again before the host serves.
     public void hostWasFrozen() {
         submit(() -> bus.feed(new Event.HostResumed(clock.nowMs())));
     }
@@ -309,7 +318,8 @@ public final class ClusterBus implements AutoCloseable {
         submit(() -> network.limits(LinkLimits.defaults().withSendBufferBytes(bytes)));
     }
 
-    /// {@return every connection as it is now, for `CLUSTER LINKS`; empty when the bus has stopped or does not answer in time}
+    /// {@return every connection as it is now, for `CLUSTER LINKS`; empty when the bus has stopped
+    /// or does not answer in time}
     public List<LinkView> links() {
         Invariant.check(!loop.inEventLoop(), "the bus loop would wait for itself");
         var answer = new CompletableFuture<List<LinkView>>();

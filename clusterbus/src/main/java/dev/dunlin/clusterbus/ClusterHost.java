@@ -11,8 +11,9 @@ import dev.dunlin.clusterbus.wire.PublishBody;
 
 /// The data node, as its cluster bus sees it.
 ///
-/// Thread: every method is called on the bus loop and must return at once: questions are answered from volatile fields, and
-/// orders are passed to the data loop as messages, in the order they arrive. An exception from any of them stops the bus.
+/// Thread: every method is called on the bus loop and must return at once: questions are answered
+/// from volatile fields, and orders are passed to the data loop as messages, in the order they
+/// arrive. An exception from any of them stops the bus.
 public interface ClusterHost {
     /// {@return the replication status; asked for on every tick, and about the loaded data before
     /// the first}
@@ -29,36 +30,41 @@ public interface ClusterHost {
 
     /// Become a replica of `primary`, whatever the node was before.
     ///
-    /// @param fullSync whether a partial synchronisation must not be tried, because the node has the data of another shard
+    /// @param fullSync whether a partial synchronisation must not be tried, because the node has
+    ///     the data of another shard
     void replicateFrom(NodeId primary, NodeAddress address, boolean fullSync);
 
-    /// Become a primary: stop replicating, keep the data, start a new replication id with the old one as secondary.
+    /// Become a primary: stop replicating, keep the data, start a new replication id with the old
+    /// one as secondary.
     void becomePrimary(HistoryStamp stamp);
 
-    /// Stay a primary, and start a new replication id with the old one as secondary. A node that starts as a primary must not change
-    /// its data or feed replicas before this.
+    /// Stay a primary, and start a new replication id with the old one as secondary. A node that
+    /// starts as a primary must not change its data or feed replicas before this.
     void beginHistory(HistoryStamp stamp);
 
     /// Remove every key.
     void emptyDatabase();
 
-    /// Hold writes and everything else that can move the replication offset, then call [ClusterBus#writesPaused]. The pause ends
-    /// with [#resumeWrites], or by itself at `untilMs` of [ClusterBus#clock].
+    /// Hold writes and everything else that can move the replication offset, then call
+    /// [ClusterBus#writesPaused]. The pause ends with [#resumeWrites], or by itself at `untilMs` of
+    /// [ClusterBus#clock].
     void pauseWrites(long untilMs);
 
-    /// Call [ClusterBus#statusChanged] as soon as replication has reached `offset`; the primary holds its writes until then. Nobody
-    /// waits for it after `untilMs` of [ClusterBus#clock].
+    /// Call [ClusterBus#statusChanged] as soon as replication has reached `offset`; the primary
+    /// holds its writes until then. Nobody waits for it after `untilMs` of [ClusterBus#clock].
     void awaitOffset(long offset, long untilMs);
 
     /// End the pause, if there is one.
     void resumeWrites();
 
-    /// Delete all keys in `slots`, which now belong to another node, and pass the deletions on to replicas and the AOF.
+    /// Delete all keys in `slots`, which now belong to another node, and pass the deletions on to
+    /// replicas and the AOF.
     void dropSlotKeys(SlotSet slots);
 
     /// Deliver a message from another node to the local subscribers.
     void deliver(boolean sharded, PublishBody body);
 
-    /// The bus has stopped for good: nodes.conf cannot be written, or a bug was found. The node must stop serving.
+    /// The bus has stopped for good: nodes.conf cannot be written, or a bug was found. The node
+    /// must stop serving.
     void busFailed(Throwable cause);
 }

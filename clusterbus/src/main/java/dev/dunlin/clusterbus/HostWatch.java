@@ -4,8 +4,8 @@ package dev.dunlin.clusterbus;
 import dev.dunlin.clusterbus.engine.Event;
 import org.jspecify.annotations.Nullable;
 
-/// Notices when the data loop stops turning, and when it turns again. If the bus kept answering for a data loop that hangs, other
-/// nodes would not take over its slots.
+/// Notices when the data loop stops turning, and when it turns again. If the bus kept answering for
+/// a data loop that hangs, other nodes would not take over its slots.
 final class HostWatch {
     private boolean stalled;
 

@@ -52,8 +52,9 @@ final class LinkTable {
         return entry != null;
     }
 
-    /// {@return inbound links that were opened more than `silenceMs` ago and have carried no message since. A node sends one as
-    /// soon as it connects; a silent link takes up the place of one that would}
+    /// {@return inbound links that were opened more than `silenceMs` ago and have carried no
+    /// message since. A node sends one as soon as it connects; a silent link takes up the place of
+    /// one that would}
     List<LinkId> silent(long nowMs, long silenceMs) {
         var silent = new ArrayList<LinkId>();
         entries.forEach((id, entry) -> {

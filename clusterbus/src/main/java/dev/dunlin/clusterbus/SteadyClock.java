@@ -9,17 +9,20 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The clock for everything that takes a while or is due later: Unix time at start plus the time that has passed since, so that
-/// setting the wall clock has no effect. Dates, such as when a key expires, come from the wall clock.
+/// The clock for everything that takes a while or is due later: Unix time at start plus the time
+/// that has passed since, so that setting the wall clock has no effect. Dates, such as when a key
+/// expires, come from the wall clock.
 ///
-/// `System.nanoTime` does not advance while the machine is suspended, but the other nodes carry on. Where the kernel reports its
-/// uptime including suspension (`/proc/uptime`), the time spent suspended is therefore added.
+/// `System.nanoTime` does not advance while the machine is suspended, but the other nodes carry on.
+/// Where the kernel reports its uptime including suspension (`/proc/uptime`), the time spent
+/// suspended is therefore added.
 ///
 /// Thread: [#nowMs] any, [#observeSuspension] one.
 public final class SteadyClock {
     private static final Path UPTIME = Path.of("/proc/uptime");
 
-    /// `/proc/uptime` has a resolution of 10 ms; a difference below this limit is taken for rounding.
+    /// `/proc/uptime` has a resolution of 10 ms; a difference below this limit is taken for
+    /// rounding.
     private static final long SUSPENSION_MS_MIN = 50;
 
     private final long startNanos = System.nanoTime();
@@ -45,7 +48,8 @@ public final class SteadyClock {
         return at(System.nanoTime());
     }
 
-    /// {@return the time at which `System.nanoTime` had this value, for callers that have just asked for it}
+    /// {@return the time at which `System.nanoTime` had this value, for callers that have just
+    /// asked for it}
     public long at(long nanoTime) {
         return startUnixMs + TimeUnit.NANOSECONDS.toMillis(nanoTime - startNanos) + suspendedMs;
     }

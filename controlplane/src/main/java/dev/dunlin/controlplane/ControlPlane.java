@@ -73,7 +73,8 @@ public final class ControlPlane implements AutoCloseable {
     private @Nullable HttpPages pages;
     private volatile boolean ready;
 
-    /// What is needed to keep a cluster in its wanted state: the layout, and the platform that runs its nodes.
+    /// What is needed to keep a cluster in its wanted state: the layout, and the platform that runs
+    /// its nodes.
     public record DesiredState(Layout layout, Platform platform) {}
 
     private ControlPlane(
@@ -151,7 +152,8 @@ public final class ControlPlane implements AutoCloseable {
 
     /// Starts a control plane that listens where `options` say.
     ///
-    /// Throws [IOException] when a port is taken, a file is unusable, or another control plane uses the directory.
+    /// Throws [IOException] when a port is taken, a file is unusable, or another control plane uses
+    /// the directory.
     public static ControlPlane listen(Options options, Optional<DesiredState> desiredState)
             throws IOException {
         var renewals = new Renewals();

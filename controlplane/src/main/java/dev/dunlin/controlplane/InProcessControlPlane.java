@@ -12,11 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/// A control plane inside the calling process, for clusters that have none of their own. Other modules may use this class, the
-/// generated stubs and the readers of passwords and tokens, and nothing else of this module.
+/// A control plane inside the calling process, for clusters that have none of their own. Other
+/// modules may use this class, the generated stubs and the readers of passwords and tokens, and
+/// nothing else of this module.
 ///
-/// It has the same services, reached through [#channel]. Its journal is in the given directory, so an interrupted workflow is
-/// resumed the next time that directory is used.
+/// It has the same services, reached through [#channel]. Its journal is in the given directory, so
+/// an interrupted workflow is resumed the next time that directory is used.
 public final class InProcessControlPlane implements AutoCloseable {
     private final ControlPlane controlPlane;
     private final ManagedChannel channel;
@@ -28,8 +29,8 @@ public final class InProcessControlPlane implements AutoCloseable {
 
     /// Starts it over the cluster that one of `seeds` (`HOST:PORT`) belongs to.
     ///
-    /// Throws `IllegalArgumentException` for a seed that is not an address, and [IOException] when another
-    /// control plane uses the directory.
+    /// Throws `IllegalArgumentException` for a seed that is not an address, and [IOException] when
+    /// another control plane uses the directory.
     public static InProcessControlPlane start(
             Path dataDirectory, List<String> seeds, NodeLogin login) throws IOException {
         var addresses = new ArrayList<HostPort>();

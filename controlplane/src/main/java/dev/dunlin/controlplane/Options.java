@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The validated settings from the command line ([Flags]) and the environment. No file is read here.
+/// The validated settings from the command line ([Flags]) and the environment. No file is read
+/// here.
 ///
 /// @param layout the wanted state of the cluster, null to leave it as it is
-/// @param kubernetes the name of the Helm release that runs the nodes, null when they do not run in Kubernetes
+/// @param kubernetes the name of the Helm release that runs the nodes, null when they do not run in
+///     Kubernetes
 /// @param tls of the gRPC port, null for none
 /// @param anonymousRole null when it follows from the other options
 /// @param logFormat `text` or `json`

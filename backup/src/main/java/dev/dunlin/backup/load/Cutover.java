@@ -12,7 +12,8 @@ public final class Cutover {
     private volatile boolean inSync;
     private volatile boolean requested;
 
-    /// @param quiet how long the source must go without a write for the import to end by itself; null to wait for [#request]
+    /// @param quiet how long the source must go without a write for the import to end by itself;
+    ///     null to wait for [#request]
     public Cutover(@Nullable Duration quiet) {
         this.quiet = quiet;
     }

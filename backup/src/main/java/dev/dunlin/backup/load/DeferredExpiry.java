@@ -114,7 +114,8 @@ final class DeferredExpiry {
         return held(unit, given, nowMs);
     }
 
-    /// @param unit a command or option, which begins with P for milliseconds and ends with AT for a date
+    /// @param unit a command or option, which begins with P for milliseconds and ends with AT for a
+    ///     date
     private static long held(String unit, long given, long nowMs) {
         long timeMs =
                 (unit.startsWith("P") ? given : given * 1000) + (unit.endsWith("AT") ? 0 : nowMs);

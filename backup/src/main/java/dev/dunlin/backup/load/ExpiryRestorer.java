@@ -50,7 +50,8 @@ final class ExpiryRestorer {
         return link.call("SCRIPT", "LOAD", SCRIPT);
     }
 
-    /// Begins again if the cluster changes meanwhile: clients may have switched, so it is too late to repeat the import.
+    /// Begins again if the cluster changes meanwhile: clients may have switched, so it is too late
+    /// to repeat the import.
     static void run(Servers servers, boolean fields, Progress progress) throws IOException {
         servers.withRetries(
                 progress,

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 
 /// An RDB file, or an append-only file in one or several parts. The files are never changed.
 ///
-/// They are opened once and read up to the length that they had then, so a server that is still running cannot change what was checked.
+/// They are opened once and read up to the length that they had then, so a server that is still
+/// running cannot change what was checked.
 public final class FileInput implements Input {
     private static final int MANIFEST_BYTES_MAX = 1 << 20;
 

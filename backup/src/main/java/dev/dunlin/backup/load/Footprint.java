@@ -6,7 +6,8 @@ import java.util.List;
 
 /// Estimates the memory that the commands of one input will take in one shard.
 ///
-/// The overheads are those of a Dunlin node. Redis needs more for each key, so there the estimate is low.
+/// The overheads are those of a Dunlin node. Redis needs more for each key, so there the estimate
+/// is low.
 ///
 /// Thread: that of its input.
 final class Footprint {
@@ -32,7 +33,8 @@ final class Footprint {
         return snapshotBytes + snapshotBytes / ROUNDING_PART;
     }
 
-    /// {@return the size of the logged commands} They may overwrite or delete each other, so this says little about memory.
+    /// {@return the size of the logged commands} They may overwrite or delete each other, so this
+    /// says little about memory.
     long logBytes() {
         return logBytes;
     }

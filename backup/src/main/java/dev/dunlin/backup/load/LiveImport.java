@@ -21,7 +21,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-/// Imports from a running server or cluster, to which it looks like one more replica of each primary.
+/// Imports from a running server or cluster, to which it looks like one more replica of each
+/// primary.
 ///
 /// Thread: the caller's, which watches those of the [ServerInput]s.
 public final class LiveImport {
@@ -175,7 +176,8 @@ public final class LiveImport {
         }
     }
 
-    /// Copies the rest. {@return whether clients have stopped writing} A signal may come from anywhere, so it does not prove that.
+    /// Copies the rest. {@return whether clients have stopped writing} A signal may come from
+    /// anywhere, so it does not prove that.
     private boolean finish(List<ServerInput> inputs, LoadCounts tally) throws IOException {
         catchUp(inputs);
         long writes = tally.ofClients().sum();

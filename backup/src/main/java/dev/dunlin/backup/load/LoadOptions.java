@@ -7,8 +7,10 @@ import org.jspecify.annotations.Nullable;
 /// What the user has chosen for a restore or an import.
 ///
 /// @param database the only database to take, which becomes database 0; null for all
-/// @param skipModules whether values and commands of modules that Dunlin lacks are left out instead of refused
-/// @param skipMemoryCheck whether data that seems too large for the target gets a warning instead of a refusal
+/// @param skipModules whether values and commands of modules that Dunlin lacks are left out instead
+///     of refused
+/// @param skipMemoryCheck whether data that seems too large for the target gets a warning instead
+///     of a refusal
 /// @param approveFlush is told how many keys are about to be deleted, and throws to prevent it
 public record LoadOptions(
         Existing existing,

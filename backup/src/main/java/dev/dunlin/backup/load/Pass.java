@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What all inputs share while they are checked, or while they are written.
 ///
-/// @param alone whether everything in the target comes from one input, whose FLUSHALL may then empty it
+/// @param alone whether everything in the target comes from one input, whose FLUSHALL may then
+///     empty it
 /// @param held null when no log of writes follows the snapshots
 record Pass(
         Target target,

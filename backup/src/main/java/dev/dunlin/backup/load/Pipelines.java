@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the commands of one input to the owners of their slots without waiting for each reply, and checks all replies.
+/// Sends the commands of one input to the owners of their slots without waiting for each reply, and
+/// checks all replies.
 ///
-/// A redirect is an error. Commands behind it may have run already, so following it could change the order of a list.
+/// A redirect is an error. Commands behind it may have run already, so following it could change
+/// the order of a list.
 ///
 /// Thread: that of its input.
 final class Pipelines implements Output, Closeable {

@@ -19,13 +19,16 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Turns one input into commands for the target: first its snapshot, then its log of writes ([LogReplay]).
+/// Turns one input into commands for the target: first its snapshot, then its log of writes
+/// ([LogReplay]).
 ///
-/// Values are rebuilt with ordinary commands of limited size, so neither their size nor the version of the file matters to the target.
+/// Values are rebuilt with ordinary commands of limited size, so neither their size nor the version
+/// of the file matters to the target.
 ///
 /// Thread: that of its input.
 public final class Replay {
-    /// Up to this size a stream is sent with RESTORE, which also keeps pending deliveries of entries that were deleted.
+    /// Up to this size a stream is sent with RESTORE, which also keeps pending deliveries of
+    /// entries that were deleted.
     private static final int WHOLE_STREAM_BYTES_MAX = 8 << 20;
 
     private static final int PAYLOAD_BYTES_MAX = RdbLimits.DEFAULT.stringBytesMax();

@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.Queue;
 import java.util.stream.IntStream;
 
-/// The data of one running primary. Its snapshot is kept on disk, so that it can be checked first and the source is done with it early.
+/// The data of one running primary. Its snapshot is kept on disk, so that it can be checked first
+/// and the source is done with it early.
 ///
-/// Thread: [#receiveWrites], [#acknowledge] and [#follow] each have one, and end only by an exception.
+/// Thread: [#receiveWrites], [#acknowledge] and [#follow] each have one, and end only by an
+/// exception.
 final class ServerInput implements Input {
     private static final long SPOOL_BYTES = 16L << 30;
     private static final int BATCH_BYTES = 256 << 10;

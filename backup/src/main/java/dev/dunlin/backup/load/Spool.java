@@ -6,8 +6,8 @@ import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.ScratchFile;
 import java.io.IOException;
 
-/// The writes of a source that wait for the target, in a ring on disk. If they waited at the source, they would take its memory, and it
-/// would soon drop the connection.
+/// The writes of a source that wait for the target, in a ring on disk. If they waited at the
+/// source, they would take its memory, and it would soon drop the connection.
 ///
 /// Thread: one that adds and one that takes.
 final class Spool {

@@ -23,8 +23,8 @@ public final class Parallel {
 
     /// {@return the results, in the order of the items}
     ///
-    /// The first failure interrupts the other tasks, and is thrown when all have ended. The threads are virtual, because only those can be
-    /// interrupted while they wait for a socket.
+    /// The first failure interrupts the other tasks, and is thrown when all have ended. The threads
+    /// are virtual, because only those can be interrupted while they wait for a socket.
     public static <T, R> List<R> map(List<T> items, int atOnce, Task<T, R> task)
             throws IOException {
         try (var threads = Executors.newFixedThreadPool(atOnce, Thread.ofVirtual().factory())) {
@@ -60,8 +60,9 @@ public final class Parallel {
         }
     }
 
-    /// Lets other tasks run, and throws if this one was interrupted. Virtual threads are not preempted, so a shard that always has data
-    /// would starve the others until their servers give up.
+    /// Lets other tasks run, and throws if this one was interrupted. Virtual threads are not
+    /// preempted, so a shard that always has data would starve the others until their servers give
+    /// up.
     @SuppressWarnings("ThreadPriorityCheck")
     public static void giveWay() throws InterruptedIOException {
         if (Thread.interrupted()) {
@@ -79,7 +80,8 @@ public final class Parallel {
         }
     }
 
-    /// {@return the exception that takes the place of an interrupt} The flag stays clear, so that the thread can still clean up.
+    /// {@return the exception that takes the place of an interrupt} The flag stays clear, so that
+    /// the thread can still clean up.
     public static InterruptedIOException interrupted() {
         return new InterruptedIOException("interrupted");
     }

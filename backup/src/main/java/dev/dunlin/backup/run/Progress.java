@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 public final class Progress {
     /// A part of the work.
     ///
-    /// @param total what `done` will reach, in a unit of the phase's choice; 0 when that is not known
+    /// @param total what `done` will reach, in a unit of the phase's choice; 0 when that is not
+    ///     known
     public record Phase(String name, long total, long beganNs, LongAdder done, LongAdder bytes) {
         Phase(String name, long total) {
             this(name, total, System.nanoTime(), new LongAdder(), new LongAdder());

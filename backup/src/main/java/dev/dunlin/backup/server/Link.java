@@ -14,7 +14,8 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// A connection to one server, in RESP2. No client library can turn its connection into that of a replica.
+/// A connection to one server, in RESP2. No client library can turn its connection into that of a
+/// replica.
 ///
 /// A reply is a [String] of one char per byte, a [List] of replies, or a [Refusal]. Nil is empty.
 ///
@@ -69,7 +70,8 @@ public final class Link implements Closeable {
         return reply;
     }
 
-    /// {@return whether the server still answers} If not, as after its `timeout` for idle clients, the connection is closed.
+    /// {@return whether the server still answers} If not, as after its `timeout` for idle clients,
+    /// the connection is closed.
     public boolean isAlive() {
         try {
             attempt("PING");

@@ -82,7 +82,8 @@ public final class Snapshot {
         return offset;
     }
 
-    /// Passes the RDB file to `out`. It is read on the way, so that what cannot be restored is not taken for a backup.
+    /// Passes the RDB file to `out`. It is read on the way, so that what cannot be restored is not
+    /// taken for a backup.
     ///
     /// @param phase counts keys
     /// @return how many keys of the shard's own slots it has
@@ -124,7 +125,8 @@ public final class Snapshot {
         }
     }
 
-    /// Tells the server how much has been applied. It sends no writes before it hears that, and drops a replica that stays silent.
+    /// Tells the server how much has been applied. It sends no writes before it hears that, and
+    /// drops a replica that stays silent.
     public void acknowledge(long applied) throws IOException {
         link.send(ValueCommands.words("REPLCONF", "ACK", applied));
         link.flush();

@@ -62,7 +62,8 @@ final class Wire implements Closeable {
         socket.setSoTimeout(0);
     }
 
-    /// {@return the bytes that have arrived, at least one} The caller moves the position past those that it takes.
+    /// {@return the bytes that have arrived, at least one} The caller moves the position past those
+    /// that it takes.
     ByteBuffer received() throws IOException {
         if (!received.hasRemaining()) {
             try {

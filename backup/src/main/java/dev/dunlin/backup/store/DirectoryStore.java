@@ -27,7 +27,8 @@ import java.util.function.Predicate;
 public final class DirectoryStore implements Store {
     private static final String UNFINISHED = ".part";
 
-    /// Syncing along the way keeps gigabytes of dirty pages from stalling the nodes that share the disk.
+    /// Syncing along the way keeps gigabytes of dirty pages from stalling the nodes that share the
+    /// disk.
     private static final long SYNC_BYTES = 64 << 20;
 
     private final Path root;

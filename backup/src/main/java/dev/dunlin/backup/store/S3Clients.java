@@ -25,10 +25,11 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/// Sets up the S3 library from the usual `AWS_` variables. Credentials, region and mode are always given to it, so it reads no profile and
-/// asks no metadata service.
+/// Sets up the S3 library from the usual `AWS_` variables. Credentials, region and mode are always
+/// given to it, so it reads no profile and asks no metadata service.
 final class S3Clients {
-    /// With the pauses between them, these take about 25 s: less than a node waits for a replica that does not read.
+    /// With the pauses between them, these take about 25 s: less than a node waits for a replica
+    /// that does not read.
     private static final int ATTEMPTS = 12;
 
     private static final int CONNECTIONS_MAX = 1024;

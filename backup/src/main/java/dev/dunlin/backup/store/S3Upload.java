@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
-/// Writes an object whose length is not known, part by part. A part waits on disk, so that it can be sent again and memory does not
-/// grow with the number of shards.
+/// Writes an object whose length is not known, part by part. A part waits on disk, so that it can
+/// be sent again and memory does not grow with the number of shards.
 ///
 /// Thread: one.
 final class S3Upload implements Store.Upload {
@@ -33,7 +33,8 @@ final class S3Upload implements Store.Upload {
 
     /// {@return the size of a part, counted from 0}
     ///
-    /// S3 allows 10,000 parts of 5 MiB to 5 GiB. Some stores want all to be equal, so they grow only beyond what a node can hold.
+    /// S3 allows 10,000 parts of 5 MiB to 5 GiB. Some stores want all to be equal, so they grow
+    /// only beyond what a node can hold.
     static long partBytes(int index) {
         return (16L << 20) << Math.max(0, index / 1000 - 2);
     }

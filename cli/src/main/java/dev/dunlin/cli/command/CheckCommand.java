@@ -30,7 +30,8 @@ import picocli.CommandLine.Option;
 final class CheckCommand implements Callable<Integer> {
     private final Session session;
 
-    /// What makes the exit status 5: any warning; a node or replica that is missing, or open slots; only errors.
+    /// What makes the exit status 5: any warning; a node or replica that is missing, or open slots;
+    /// only errors.
     enum FailOn {
         WARN,
         DEGRADED,

@@ -35,7 +35,8 @@ public final class Commands {
             })
     static final class Root {}
 
-    /// {@return the command line of this session} If `args` begin with a command, the others may be left out, which saves time.
+    /// {@return the command line of this session} If `args` begin with a command, the others may be
+    /// left out, which saves time.
     public static CommandLine commandLine(Session session, String... args) {
         var root = new CommandLine(new Root());
         List<Object> commands =
@@ -122,7 +123,8 @@ public final class Commands {
         return outline;
     }
 
-    /// Gives a command `--help`, and makes it list its options in the order in which they are declared.
+    /// Gives a command `--help`, and makes it list its options in the order in which they are
+    /// declared.
     private static void configure(CommandLine line) {
         if (line.getCommandSpec().findOption("-h") != null) {
             // This is an alias of a command that has been configured already.

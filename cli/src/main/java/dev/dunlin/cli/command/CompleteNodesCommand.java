@@ -19,9 +19,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// What the scripts of `clusterctl completion` run where a command wants a node: prints the nodes of the cluster, one a line.
+/// What the scripts of `clusterctl completion` run where a command wants a node: prints the nodes
+/// of the cluster, one a line.
 ///
-/// Prints nothing when no control plane answers quickly, because somebody has pressed the tab key and waits.
+/// Prints nothing when no control plane answers quickly, because somebody has pressed the tab key
+/// and waits.
 @Command(
         name = "complete-nodes",
         hidden = true,
@@ -29,7 +31,8 @@ import picocli.CommandLine.Parameters;
 final class CompleteNodesCommand implements Callable<Integer> {
     private static final long TIMEOUT_MS = 1_000;
 
-    /// Shells expand the words that they are given, so a name that looks like a command must not reach them.
+    /// Shells expand the words that they are given, so a name that looks like a command must not
+    /// reach them.
     private static final Predicate<String> PLAIN =
             Pattern.compile("[\\w.:%\\[\\]-]+").asMatchPredicate();
 

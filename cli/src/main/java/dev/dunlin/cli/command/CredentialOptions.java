@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Token and certificates for a control plane. No option takes the token itself, because everybody on the machine can read command lines.
+/// Token and certificates for a control plane. No option takes the token itself, because everybody
+/// on the machine can read command lines.
 final class CredentialOptions {
     @Option(
             names = "--token-file",

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The cluster of `backup`, `restore` and `import`. They talk to its nodes themselves, so they work when no control plane is left.
+/// The cluster of `backup`, `restore` and `import`. They talk to its nodes themselves, so they work
+/// when no control plane is left.
 final class DataOptions extends LocalOptions {
     @Option(
             names = "--seed",

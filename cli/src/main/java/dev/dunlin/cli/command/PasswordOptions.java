@@ -12,7 +12,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Where the nodes' password comes from. No option takes the password itself, because everybody on the machine can read command lines.
+/// Where the nodes' password comes from. No option takes the password itself, because everybody on
+/// the machine can read command lines.
 final class PasswordOptions {
     @Option(
             names = "--password-file",
@@ -37,7 +38,8 @@ final class PasswordOptions {
         return file != null || ask || user != null;
     }
 
-    /// {@return whether the password is meant for Dunlin; REDISCLI_AUTH may be set for another server}
+    /// {@return whether the password is meant for Dunlin; REDISCLI_AUTH may be set for another
+    /// server}
     boolean isOwn(Environment environment) {
         return file != null || ask || !environment.variable("DUNLIN_PASSWORD").isEmpty();
     }

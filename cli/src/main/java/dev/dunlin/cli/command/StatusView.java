@@ -107,7 +107,8 @@ final class StatusView {
         return table;
     }
 
-    /// {@return the first part of the name that the node announces, which is the name of its pod or machine, or else its address}
+    /// {@return the first part of the name that the node announces, which is the name of its pod or
+    /// machine, or else its address}
     static String name(Node node) {
         String hostname = node.getHostname();
         int dot = hostname.indexOf('.');

@@ -219,7 +219,8 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    /// Joins the nodes into one cluster. If an earlier run was interrupted while doing so, waits for its workflow.
+    /// Joins the nodes into one cluster. If an earlier run was interrupted while doing so, waits
+    /// for its workflow.
     private void create(Connection connection, ClusterState state) {
         Workflow unfinished =
                 connection

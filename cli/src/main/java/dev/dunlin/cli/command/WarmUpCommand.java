@@ -29,8 +29,8 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/// Runs the usual commands against a stand-in for a control plane. The launcher records the classes that this loads,
-/// so that later runs start faster.
+/// Runs the usual commands against a stand-in for a control plane. The launcher records the classes
+/// that this loads, so that later runs start faster.
 @Command(name = "warm-up", hidden = true, description = "Load what other commands need.")
 final class WarmUpCommand implements Callable<Integer> {
     private static final List<String> COMMANDS =

@@ -96,7 +96,8 @@ final class WorkflowWatcher {
         };
     }
 
-    /// A hook that tells the user, after Ctrl-C, what happens to the work: it goes on, unless it runs in this process.
+    /// A hook that tells the user, after Ctrl-C, what happens to the work: it goes on, unless it
+    /// runs in this process.
     private Thread detachedNote(String id) {
         String note =
                 connection.isInProcess()

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The subcommands of clusterctl, one class each.
 ///
-/// Read [Commands] first, which puts them together; then [StatusCommand], which only reads; then [ChangeFlow], which every
-/// command that changes a cluster uses.
+/// Read [Commands] first, which puts them together; then [StatusCommand], which only reads; then
+/// [ChangeFlow], which every command that changes a cluster uses.
 @NullMarked
 package dev.dunlin.cli.command;
 

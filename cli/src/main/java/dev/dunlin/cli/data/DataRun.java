@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 
 /// One run of `backup`, `restore` or `import`, from its progress line to its exit status.
 ///
-/// Thread: the command's. A timer draws the progress, and a shutdown hook handles Ctrl-C and SIGTERM.
+/// Thread: the command's. A timer draws the progress, and a shutdown hook handles Ctrl-C and
+/// SIGTERM.
 public final class DataRun {
     private static final long DRAW_PERIOD_MS = 250;
     private static final long CLEAN_UP_SECONDS = 20;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.data;
 
-/// Keeps the heap small. Its limit is high for the rare huge element, and the serial collector would fill it with dead values before it
-/// collected any: some 60 MB for each gigabyte of large ones.
+/// Keeps the heap small. Its limit is high for the rare huge element, and the serial collector
+/// would fill it with dead values before it collected any: some 60 MB for each gigabyte of large
+/// ones.
 ///
 /// Thread: a timer's.
 final class HeapTrim implements Runnable {

@@ -5,7 +5,8 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.cli.Terminal;
 import dev.dunlin.cli.output.Words;
 
-/// Shows a backup, restore or import on stderr: one line that is rewritten on a terminal, and a line now and then otherwise.
+/// Shows a backup, restore or import on stderr: one line that is rewritten on a terminal, and a
+/// line now and then otherwise.
 ///
 /// Thread: any.
 final class ProgressLine {

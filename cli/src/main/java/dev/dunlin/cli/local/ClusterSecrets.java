@@ -18,7 +18,8 @@ import java.util.List;
 
 /// The files of a local cluster that was made with a password. Only their owner can read them.
 ///
-/// The control plane of such a cluster wants a token, or everybody on the machine could use the password through it.
+/// The control plane of such a cluster wants a token, or everybody on the machine could use the
+/// password through it.
 public final class ClusterSecrets {
     private static final int TOKEN_BYTES = 32;
 

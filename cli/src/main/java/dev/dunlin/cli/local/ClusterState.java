@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param nodeTimeoutMs `cluster-node-timeout` of every node
 /// @param inProcess whether one process hosts all nodes
 /// @param created whether the nodes have been joined into one cluster
-/// @param home the root of the copy of Dunlin that made the cluster; null when an older clusterctl made it
+/// @param home the root of the copy of Dunlin that made the cluster; null when an older clusterctl
+///     made it
 /// @param processes the nodes in order of their ports, and the control plane
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ClusterState(

@@ -17,10 +17,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/// The processes of a cluster on this machine: starts those that are down, stops them, adds and removes nodes.
+/// The processes of a cluster on this machine: starts those that are down, stops them, adds and
+/// removes nodes.
 ///
-/// Every change is recorded before the next one, so that `down` finds everything that was started, whatever happens to
-/// clusterctl. Callers hold [ClusterDirectory#lock].
+/// Every change is recorded before the next one, so that `down` finds everything that was started,
+/// whatever happens to clusterctl. Callers hold [ClusterDirectory#lock].
 public final class LocalCluster {
     /// A first start may have to build the node first, and a node may have to load its data.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
@@ -28,7 +29,8 @@ public final class LocalCluster {
     /// How long a process may take to stop when its data is not needed, or with `--force`.
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-    /// How long a node may load its data. Stopping it earlier would only make the next start as long.
+    /// How long a node may load its data. Stopping it earlier would only make the next start as
+    /// long.
     private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(30);
 
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
@@ -179,7 +181,8 @@ public final class LocalCluster {
         }
     }
 
-    /// A node that was just killed takes a moment to end, and the kernel closes its ports later still.
+    /// A node that was just killed takes a moment to end, and the kernel closes its ports later
+    /// still.
     private void awaitKilledNodes(ClusterState state) {
         long deadlineNs = System.nanoTime() + KILL_TIMEOUT.toNanos();
         for (ManagedProcess process : state.nodeProcesses()) {
@@ -362,7 +365,8 @@ public final class LocalCluster {
         }
     }
 
-    /// How [#stop] treats processes that do not stop soon. A node saves its data first, which may take minutes.
+    /// How [#stop] treats processes that do not stop soon. A node saves its data first, which may
+    /// take minutes.
     public sealed interface StopMode {
         /// Waits for them at most this long, and leaves alone what still runs then.
         record Wait(Duration most) implements StopMode {}
@@ -461,7 +465,8 @@ public final class LocalCluster {
 
     /// Stops the node at this port and deletes its files. {@return whether it did so}
     ///
-    /// A node that clusterctl did not start is left alone, and so is a process that hosts other nodes too.
+    /// A node that clusterctl did not start is left alone, and so is a process that hosts other
+    /// nodes too.
     public boolean removeNode(int port) {
         var state = directory.load();
         if (state.isEmpty()) {

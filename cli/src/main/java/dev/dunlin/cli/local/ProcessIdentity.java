@@ -14,10 +14,12 @@ import java.util.Optional;
 
 /// Tells whether a pid still belongs to the process that was started with it.
 ///
-/// Pids are reused sooner or later, so the start time has to match too, and the command line has to contain the port. It also has to
-/// belong to its directory: a copy of a cluster's directory names the processes of the original, which are not ours to stop.
+/// Pids are reused sooner or later, so the start time has to match too, and the command line has to
+/// contain the port. It also has to belong to its directory: a copy of a cluster's directory names
+/// the processes of the original, which are not ours to stop.
 final class ProcessIdentity {
-    /// How far two readings of a process's start date may differ: the system counts it in hundredths of a second.
+    /// How far two readings of a process's start date may differ: the system counts it in
+    /// hundredths of a second.
     private static final Duration START_TOLERANCE = Duration.ofSeconds(1);
 
     private static final int COMMAND_LINE_BYTES_MAX = 256 * 1024;
@@ -37,7 +39,8 @@ final class ProcessIdentity {
                         .orElse(true);
     }
 
-    /// {@return when the process started, in the system's ticks since it booted; 0 where the system does not tell}
+    /// {@return when the process started, in the system's ticks since it booted; 0 where the system
+    /// does not tell}
     ///
     /// Unlike its date, this stays the same when somebody sets the clock.
     static long startTicks(long pid) {
@@ -78,8 +81,8 @@ final class ProcessIdentity {
         }
     }
 
-    /// A JVM that starts leaves its directory for a moment, to tidy up what others of its kind left behind. Its log is open all the
-    /// time, but may be moved away later.
+    /// A JVM that starts leaves its directory for a moment, to tidy up what others of its kind left
+    /// behind. Its log is open all the time, but may be moved away later.
     private static boolean writesInto(Path directory, ProcessHandle handle) {
         try {
             Path log = Path.of("/proc", Long.toString(handle.pid()), "fd", "1").toRealPath();

@@ -18,7 +18,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Starts, recognises and stops processes that outlive clusterctl. Each has a directory of its own below that of its cluster.
+/// Starts, recognises and stops processes that outlive clusterctl. Each has a directory of its own
+/// below that of its cluster.
 final class Processes {
     /// The kernel ends a killed process at once, unless its disk hangs.
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
@@ -38,7 +39,8 @@ final class Processes {
         return cluster.resolve(process.name());
     }
 
-    /// Starts `command` in a new session, so that Ctrl-C and a closed terminal do not reach it. Its output is appended to `log`.
+    /// Starts `command` in a new session, so that Ctrl-C and a closed terminal do not reach it. Its
+    /// output is appended to `log`.
     ManagedProcess start(
             ManagedProcess process,
             List<String> command,
@@ -112,7 +114,8 @@ final class Processes {
         var _ = await(processes, KILL_TIMEOUT);
     }
 
-    /// Stops processes whose data is not needed: asks first, and kills those that still run after `timeout`.
+    /// Stops processes whose data is not needed: asks first, and kills those that still run after
+    /// `timeout`.
     ///
     /// {@return the names of those that had to be killed}
     List<String> stop(List<ManagedProcess> processes, Duration timeout) {

@@ -13,7 +13,8 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /// Shell scripts that complete commands, options and nodes, generated from the commands themselves.
 ///
-/// Where a command wants a node, which its label says, the scripts ask the cluster through `complete-nodes`.
+/// Where a command wants a node, which its label says, the scripts ask the cluster through
+/// `complete-nodes`.
 public final class CompletionScript {
     private static final String NODE = "NODE";
     private static final String NODE_AND_WEIGHT = "NODE=W";
@@ -311,7 +312,8 @@ public final class CompletionScript {
                 : lines[0].replace("${DEFAULT-VALUE}", String.valueOf(option.defaultValue()));
     }
 
-    /// Quotes text for zsh. A single quote in the text ends the quotes, is escaped, and opens them again.
+    /// Quotes text for zsh. A single quote in the text ends the quotes, is escaped, and opens them
+    /// again.
     private static String quote(String text) {
         return "'" + text.replace("'", "'\\''") + "'";
     }

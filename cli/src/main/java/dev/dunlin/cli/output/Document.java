@@ -59,7 +59,8 @@ public final class Document {
         }
     }
 
-    /// {@return a document with only its version and kind; the caller adds `metadata`, `spec` and `status`}
+    /// {@return a document with only its version and kind; the caller adds `metadata`, `spec` and
+    /// `status`}
     public static Map<String, Object> of(String kind) {
         var document = new LinkedHashMap<String, Object>();
         document.put("apiVersion", API_VERSION);

@@ -11,7 +11,8 @@ import java.util.Set;
 /// How a cluster is, in one word.
 public enum Health {
     HEALTHY,
-    /// It serves everything, but a node or a replica is missing, or slots wait to be settled: the next failure would hurt.
+    /// It serves everything, but a node or a replica is missing, or slots wait to be settled: the
+    /// next failure would hurt.
     DEGRADED,
     UNHEALTHY;
 

@@ -7,7 +7,8 @@ import dev.dunlin.controlplane.v1.Workflow;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 
-/// Shows a workflow on stderr: one line that is rewritten on a terminal, one line per step, and now and then one more, otherwise.
+/// Shows a workflow on stderr: one line that is rewritten on a terminal, one line per step, and now
+/// and then one more, otherwise.
 public final class ProgressBar {
     private static final int WIDTH = 24;
 

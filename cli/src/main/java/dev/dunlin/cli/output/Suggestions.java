@@ -34,7 +34,8 @@ public final class Suggestions {
         return word.replaceFirst("^-+", "");
     }
 
-    /// {@return how many letters are missing, too many, wrong or swapped with the next; 1 if one word is a part of the other}
+    /// {@return how many letters are missing, too many, wrong or swapped with the next; 1 if one
+    /// word is a part of the other}
     private static int distance(String typed, String word) {
         if (typed.equals(word)) {
             return 0;

@@ -194,7 +194,8 @@ final class AdminCommands {
         return CommandResult.OK;
     }
 
-    /// Takes over settings, at start and when they change, and announces to all nodes what they can see of them.
+    /// Takes over settings, at start and when they change, and announces to all nodes what they can
+    /// see of them.
     void configured(EngineConfig config) {
         Node myself = core.myself();
         NodeAddress announced = config.announced();

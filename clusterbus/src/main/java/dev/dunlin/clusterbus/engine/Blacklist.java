@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Nodes that were forgotten and that gossip must not bring back for a while. A handshake still brings them back.
+/// Nodes that were forgotten and that gossip must not bring back for a while. A handshake still
+/// brings them back.
 final class Blacklist {
-    /// As many as a cluster can have nodes. When the list is full, a new entry replaces the one that expires first.
+    /// As many as a cluster can have nodes. When the list is full, a new entry replaces the one
+    /// that expires first.
     static final int ENTRIES_MAX = 4096;
 
     private final TreeMap<NodeId, Long> expiryMs = new TreeMap<>();

@@ -3,8 +3,9 @@ package dev.dunlin.clusterbus.engine;
 
 /// Whether a replica that began with data of unknown age has caught up with its primary.
 ///
-/// After a restart, a partial sync brings the link up at once, but the data is still as old as the node's files. It counts as fresh only when
-/// it has reached the offset that the primary announced when the link came up. A full sync brings fresh data by itself.
+/// After a restart, a partial sync brings the link up at once, but the data is still as old as the
+/// node's files. It counts as fresh only when it has reached the offset that the primary announced
+/// when the link came up. A full sync brings fresh data by itself.
 final class CatchUp {
     private static final long NONE = -1;
 

@@ -5,10 +5,11 @@ import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.List;
 
-/// The CLUSTER subcommands that change or ask the engine's state, with the facts about the data set that a rule needs.
+/// The CLUSTER subcommands that change or ask the engine's state, with the facts about the data set
+/// that a rule needs.
 ///
-/// The caller has checked the form of the arguments (numbers, ranges). A node is given as the client wrote it,
-/// because error texts repeat that.
+/// The caller has checked the form of the arguments (numbers, ranges). A node is given as the
+/// client wrote it, because error texts repeat that.
 public sealed interface ClusterCommand {
     /// CLUSTER MEET. `ip` is numeric; `busPort` is `port + 10000` when the client gave none.
     record Meet(String ip, int port, int busPort) implements ClusterCommand {}
@@ -36,15 +37,18 @@ public sealed interface ClusterCommand {
     /// @param keysInSlot how many keys this node holds in `slot`
     record SetSlotNode(int slot, String node, long keysInSlot) implements ClusterCommand {}
 
-    /// Makes this node the owner of all of `slots` at once, because it has copies of their keys and `source` has stopped serving them.
+    /// Makes this node the owner of all of `slots` at once, because it has copies of their keys and
+    /// `source` has stopped serving them.
     ///
     /// @param epochMax the newest configEpoch under which it may claim them
     record TakeSlots(SlotSet slots, String source, long epochMax) implements ClusterCommand {
-        /// How far `epochMax` lies ahead of the epoch in which the node has agreed to take the slots.
+        /// How far `epochMax` lies ahead of the epoch in which the node has agreed to take the
+        /// slots.
         public static final long EPOCHS_AHEAD = 1000;
     }
 
-    /// Lets this node's claim to its slots win over one that another node may have made, without this node having heard of it.
+    /// Lets this node's claim to its slots win over one that another node may have made, without
+    /// this node having heard of it.
     ///
     /// @param epochMax the newest configEpoch that the other claim can have
     record KeepSlots(long epochMax) implements ClusterCommand {}

@@ -11,8 +11,9 @@ import java.util.random.RandomGenerator;
 
 /// The cluster's rules and nothing else: no socket, file, clock, thread or randomness of its own.
 ///
-/// An event goes in, and effects come out, to be carried out in order. Production drives it from the bus loop, tests from virtual
-/// time; both run exactly this code. The rules themselves are in the other classes of this package, one each.
+/// An event goes in, and effects come out, to be carried out in order. Production drives it from
+/// the bus loop, tests from virtual time; both run exactly this code. The rules themselves are in
+/// the other classes of this package, one each.
 ///
 /// Thread: one owner, the bus loop. Others read the [ClusterView] it publishes.
 public final class ClusterEngine {
@@ -45,11 +46,13 @@ public final class ClusterEngine {
     /// Time of the last tick: a gap longer than the lease means that this process was frozen.
     private long lastTickMs;
 
-    /// Starts from what was on disk. The first event should be a [Event.HostReported] about the loaded data. The first tick brings the first view, the first connections and, for a replica, the
-    /// order to replicate.
+    /// Starts from what was on disk. The first event should be a [Event.HostReported] about the
+    /// loaded data. The first tick brings the first view, the first connections and, for a replica,
+    /// the order to replicate.
     ///
     /// @param state content of nodes.conf, or [#freshState]
-    /// @param random seeded by the caller; ids of new nodes, gossip picks and election delays come from it
+    /// @param random seeded by the caller; ids of new nodes, gossip picks and election delays come
+    ///     from it
     public ClusterEngine(
             EngineConfig config, PersistedState state, RandomGenerator random, long nowMs) {
         core = new Core(StateFile.load(state, random, nowMs), config, random, nowMs);
@@ -256,7 +259,8 @@ public final class ClusterEngine {
         };
     }
 
-    /// Does what every step ends with: the election, the lease, the recovery, the cluster state, and the save and the view if they are due.
+    /// Does what every step ends with: the election, the lease, the recovery, the cluster state,
+    /// and the save and the view if they are due.
     private List<Effect> settle() {
         election.step();
         lease.settle();

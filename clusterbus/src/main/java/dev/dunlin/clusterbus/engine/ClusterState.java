@@ -8,12 +8,16 @@ import dev.dunlin.clusterbus.model.Slot;
 
 /// Whether the cluster is `ok` or `fail` as this node sees it.
 ///
-/// Legal transitions: `fail -> ok` after the delays below, `ok -> fail` at once. For a replica there are no delays.
-/// - A restarted primary stays in fail until [EngineConfig#writableDelayMs] has passed: other nodes may have news for it.
+/// Legal transitions: `fail -> ok` after the delays below, `ok -> fail` at once. For a replica
+/// there are no delays.
+/// - A restarted primary stays in fail until [EngineConfig#writableDelayMs] has passed: other nodes
+///   may have news for it.
 /// - It also stays in fail during its [Recovery].
-/// - One that comes back from a minority stays in fail for a node timeout (0.5 to 5 s), for the same reason.
+/// - One that comes back from a minority stays in fail for a node timeout (0.5 to 5 s), for the
+///   same reason.
 ///
-/// The write lease is separate: it stops a primary long before the state does, and does not show in `CLUSTER INFO`.
+/// The write lease is separate: it stops a primary long before the state does, and does not show in
+/// `CLUSTER INFO`.
 final class ClusterState {
     private static final long REJOIN_DELAY_MS_MIN = 500;
     private static final long REJOIN_DELAY_MS_MAX = 5000;
@@ -35,7 +39,8 @@ final class ClusterState {
         return health;
     }
 
-    /// Works the state out again if something changed, and in every step while it is `fail` or clients wait for the lease.
+    /// Works the state out again if something changed, and in every step while it is `fail` or
+    /// clients wait for the lease.
     void evaluateIfNeeded(boolean leaseAwaited) {
         if (core.stateStale || !health.ok() || leaseAwaited || anyRecovers) {
             core.stateStale = false;
@@ -82,7 +87,8 @@ final class ClusterState {
                         counted.size()));
     }
 
-    /// A node that can connect to us, but not we to it, is never suspected. Clients must not wait for its answer for ever.
+    /// A node that can connect to us, but not we to it, is never suspected. Clients must not wait
+    /// for its answer for ever.
     private boolean ignoresUs(Node node) {
         return !node.isMyself()
                 && node.pingSentMs != 0

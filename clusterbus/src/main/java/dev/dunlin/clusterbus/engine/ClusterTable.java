@@ -15,17 +15,19 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What this node knows: nodes, slot bindings, open slots and epochs. It has no rules of the cluster; it only keeps both
-/// ends of each relation consistent.
+/// What this node knows: nodes, slot bindings, open slots and epochs. It has no rules of the
+/// cluster; it only keeps both ends of each relation consistent.
 final class ClusterTable {
     private final HashMap<NodeId, Node> byId = new HashMap<>();
 
-    /// The same nodes, ascending by id. All loops go over this list, so that their order is always the same.
+    /// The same nodes, ascending by id. All loops go over this list, so that their order is always
+    /// the same.
     private final ArrayList<Node> ordered = new ArrayList<>();
 
     private final @Nullable Node[] owners = new Node[Slot.COUNT];
 
-    /// Slots that are bound to a node that no longer claims them. Clients are still redirected to it, but any other node can claim them.
+    /// Slots that are bound to a node that no longer claims them. Clients are still redirected to
+    /// it, but any other node can claim them.
     private final BitSet notClaimed = new BitSet(Slot.COUNT);
 
     private SlotOwners ownersView = SlotOwners.NONE;
@@ -109,7 +111,8 @@ final class ClusterTable {
         ordered.add(-index - 1, node);
     }
 
-    /// Changes the id of a node: to its real one after a handshake, or to a new one by CLUSTER RESET HARD.
+    /// Changes the id of a node: to its real one after a handshake, or to a new one by CLUSTER
+    /// RESET HARD.
     void rename(Node node, NodeId newId) {
         Node primary = node.primary;
         if (primary != null) {
@@ -208,7 +211,8 @@ final class ClusterTable {
         return false;
     }
 
-    /// {@return whether `slot` may be claimed by anyone: not bound, or not claimed by its owner any more}
+    /// {@return whether `slot` may be claimed by anyone: not bound, or not claimed by its owner any
+    /// more}
     boolean isUnclaimed(int slot) {
         return owners[slot] == null || notClaimed.get(slot);
     }
@@ -284,7 +288,8 @@ final class ClusterTable {
         return max;
     }
 
-    /// {@return the other nodes that may have data of this primary's slots: its replicas, former primaries, and their replicas}
+    /// {@return the other nodes that may have data of this primary's slots: its replicas, former
+    /// primaries, and their replicas}
     List<Node> shardPeers() {
         var peers = new ArrayList<Node>();
         for (Node node : ordered) {
@@ -316,7 +321,8 @@ final class ClusterTable {
         return primary.slotCount() == 0 && newPrimaryOf(primary) != null;
     }
 
-    /// {@return whether `claimant`, which has been replaced or has restarted, is too late to take `slot` from its owner}
+    /// {@return whether `claimant`, which has been replaced or has restarted, is too late to take
+    /// `slot` from its owner}
     boolean isLateClaim(Node claimant, int slot) {
         Node owner = owners[slot];
         if (owner == null || notClaimed.get(slot) || owner.isReplica()) {

@@ -5,7 +5,8 @@ import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeId;
 import java.util.random.RandomGenerator;
 
-/// What all rules share: the table, the outbox, the time of this step, the settings and the seeded generator.
+/// What all rules share: the table, the outbox, the time of this step, the settings and the seeded
+/// generator.
 final class Core {
     final ClusterTable table;
     final Outbox outbox = new Outbox();
@@ -36,7 +37,8 @@ final class Core {
         return table.myself();
     }
 
-    /// Call this when slots were bound to another node, or when it changed which nodes can serve them.
+    /// Call this when slots were bound to another node, or when it changed which nodes can serve
+    /// them.
     void topologyChanged() {
         stateStale = true;
         outbox.changed();
@@ -78,7 +80,8 @@ final class Core {
         outbox.note(Effect.Severity.DEBUG, text);
     }
 
-    /// {@return whether we have voted for a replica of `primary` that may have won without our knowing}
+    /// {@return whether we have voted for a replica of `primary` that may have won without our
+    /// knowing}
     boolean mayBeReplaced(Node primary) {
         if (primary.votedFor == null || nowMs >= primary.voteMayWinUntilMs) {
             return false;
@@ -87,8 +90,8 @@ final class Core {
         return candidate != null && candidate.isReplica();
     }
 
-    /// {@return the epoch above which `claimant` wins slots of `owner`} Another shard must beat an undecided election too, or it would serve them
-    /// only until the winner takes them back.
+    /// {@return the epoch above which `claimant` wins slots of `owner`} Another shard must beat an
+    /// undecided election too, or it would serve them only until the winner takes them back.
     long epochToBeat(Node owner, Node claimant) {
         boolean contested =
                 mayBeReplaced(owner)

@@ -12,25 +12,30 @@ import dev.dunlin.clusterbus.wire.PublishBody;
 
 /// What the engine asks of the outside world, to be carried out in the order of the list.
 ///
-/// Within one step the order is: [Persist] if there is one, [PromoteSelf] or [BeginHistory], the view, other effects on the data set, links and
-/// messages, then deliveries and answers. A view in which this node only loses slots comes before all of these.
+/// Within one step the order is: [Persist] if there is one, [PromoteSelf] or [BeginHistory], the
+/// view, other effects on the data set, links and messages, then deliveries and answers. A view in
+/// which this node only loses slots comes before all of these.
 public sealed interface Effect {
     /// Write nodes.conf before any later effect is carried out.
     ///
-    /// @param fsync whether to force it to the disk too, so that a crash cannot undo a vote or a promotion
+    /// @param fsync whether to force it to the disk too, so that a crash cannot undo a vote or a
+    ///     promotion
     record Persist(PersistedState state, boolean fsync) implements Effect {}
 
-    /// Open a connection. Exactly one [Event.Connected] or [Event.ConnectFailed] follows unless it is disconnected first.
+    /// Open a connection. Exactly one [Event.Connected] or [Event.ConnectFailed] follows unless it
+    /// is disconnected first.
     record Connect(LinkId link, NodeId node, String ip, int busPort) implements Effect {}
 
-    /// Look up the addresses of `name`, which `node` has announced. Exactly one [Event.AddressesFound] follows, whatever happens.
+    /// Look up the addresses of `name`, which `node` has announced. Exactly one
+    /// [Event.AddressesFound] follows, whatever happens.
     record LookUp(NodeId node, String name) implements Effect {}
 
     /// Close a connection, open or still connecting. No event about it follows.
     record Disconnect(LinkId link) implements Effect {}
 
-    /// Send on this link and on no other; on an inbound one the message is an answer. When the link is gone or its buffer is
-    /// full, the message is lost: nothing is queued for the next connection.
+    /// Send on this link and on no other; on an inbound one the message is an answer. When the link
+    /// is gone or its buffer is full, the message is lost: nothing is queued for the next
+    /// connection.
     record Send(LinkId link, BusMessage message) implements Effect {}
 
     /// Replace the view that the data loop reads.
@@ -38,31 +43,34 @@ public sealed interface Effect {
 
     /// Become a replica of `primary`, whatever the node was before.
     ///
-    /// @param fullSync whether a partial synchronisation must not be tried, because the node has the data of another shard
+    /// @param fullSync whether a partial synchronisation must not be tried, because the node has
+    ///     the data of another shard
     record ReplicateFrom(NodeId primary, NodeAddress address, boolean fullSync) implements Effect {}
 
-    /// Become a primary: stop replicating, keep the data, start a new replication id with the old one as secondary.
+    /// Become a primary: stop replicating, keep the data, start a new replication id with the old
+    /// one as secondary.
     record PromoteSelf(HistoryStamp stamp) implements Effect {}
 
-    /// Stay a primary, and start a new replication id with the old one as secondary. A node that starts as a primary must not change
-    /// its data or feed replicas before this.
+    /// Stay a primary, and start a new replication id with the old one as secondary. A node that
+    /// starts as a primary must not change its data or feed replicas before this.
     record BeginHistory(HistoryStamp stamp) implements Effect {}
 
     /// Remove every key (CLUSTER RESET of a replica).
     record EmptyDatabase() implements Effect {}
 
-    /// Hold writes, and everything that can move the replication offset (expiry, eviction, keep-alive), until this time or
-    /// [ResumeWrites]; then report [Event.WritesPaused].
+    /// Hold writes, and everything that can move the replication offset (expiry, eviction,
+    /// keep-alive), until this time or [ResumeWrites]; then report [Event.WritesPaused].
     record PauseWrites(long untilMs) implements Effect {}
 
-    /// Report ([Event.HostReported]) as soon as replication has reached this offset, not with the next tick: a primary holds its
-    /// writes until then. Nobody waits for it after `untilMs`.
+    /// Report ([Event.HostReported]) as soon as replication has reached this offset, not with the
+    /// next tick: a primary holds its writes until then. Nobody waits for it after `untilMs`.
     record AwaitOffset(long offset, long untilMs) implements Effect {}
 
     /// End the pause.
     record ResumeWrites() implements Effect {}
 
-    /// Delete all keys in `slots`, which now belong to another node, and pass the deletions on to replicas and the AOF.
+    /// Delete all keys in `slots`, which now belong to another node, and pass the deletions on to
+    /// replicas and the AOF.
     record DropSlotKeys(SlotSet slots) implements Effect {}
 
     /// Deliver a message from another node to the local subscribers.

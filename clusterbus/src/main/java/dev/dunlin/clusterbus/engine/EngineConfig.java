@@ -6,15 +6,18 @@ import org.jspecify.annotations.Nullable;
 
 /// The settings the rules depend on. Names are those of redis.conf without `cluster-`.
 ///
-/// @param announced how other nodes reach us; if the ip is empty, we learn it from the first connections
+/// @param announced how other nodes reach us; if the ip is empty, we learn it from the first
+///     connections
 /// @param humanNodename human-readable name to announce, null for none
 /// @param nodeTimeoutMs `cluster-node-timeout`
-/// @param leaseMs how long an answered ping of a primary lets it serve, 0 for a third of the node timeout; all nodes of a cluster
-///     must agree on it
-/// @param fastFailover whether a dead process may count as failed before a node timeout has passed; see [FailureDetection]
+/// @param leaseMs how long an answered ping of a primary lets it serve, 0 for a third of the node
+///     timeout; all nodes of a cluster must agree on it
+/// @param fastFailover whether a dead process may count as failed before a node timeout has passed;
+///     see [FailureDetection]
 /// @param replicaValidityFactor 0 lets a replica with data of any age fail over
 /// @param replicaPingPeriodSeconds `repl-ping-replica-period`
-/// @param migrationBarrier how many replicas a primary must keep when one moves to a primary that has none
+/// @param migrationBarrier how many replicas a primary must keep when one moves to a primary that
+///     has none
 /// @param pingIntervalMs longest time between pings to any node, 0 for half the node timeout
 /// @param blacklistTtlSeconds how long a forgotten node is not taken back from gossip
 /// @param manualFailoverTimeoutMs how long CLUSTER FAILOVER may take
@@ -67,30 +70,33 @@ public record EngineConfig(
                 announced, null, 15_000, 0, true, 10, 10, 1, true, true, false, 0, 60, 5000, 2000);
     }
 
-    /// How often the engine has to be ticked: every 100 ms, as in Redis, or more often when the node timeout is so short that this matters.
+    /// How often the engine has to be ticked: every 100 ms, as in Redis, or more often when the
+    /// node timeout is so short that this matters.
     public long tickIntervalMs() {
         return Math.clamp(nodeTimeoutMs / 40, TICK_MS_MIN, TICK_MS_MAX);
     }
 
-    /// How often primaries ping each other, and a replica its primary: often enough that a lease survives a few lost answers.
+    /// How often primaries ping each other, and a replica its primary: often enough that a lease
+    /// survives a few lost answers.
     public long heartbeatIntervalMs() {
         return Math.min(pingIntervalMs, Math.max(100, nodeTimeoutMs / 10));
     }
 
-    /// How long another primary may serve on an answer of ours. Older versions take half a node timeout, so that is assumed of every node
-    /// that does not say otherwise.
+    /// How long another primary may serve on an answer of ours. Older versions take half a node
+    /// timeout, so that is assumed of every node that does not say otherwise.
     long leaseMsOf(Node primary) {
         return primary.shortLease ? leaseMs : Math.max(leaseMs, nodeTimeoutMs / 2);
     }
 
-    /// How long an answered ping lets a primary serve if it has no replica: until the silent others count as failed. Nobody can
-    /// take its place, so nothing that it acknowledges is lost.
+    /// How long an answered ping lets a primary serve if it has no replica: until the silent others
+    /// count as failed. Nobody can take its place, so nothing that it acknowledges is lost.
     long aloneMs() {
         return nodeTimeoutMs + pingIntervalMs;
     }
 
-    /// How long a handshake may take. Redis allows at least a second, but six nodes that start at once on a small machine can be
-    /// busy for longer than that. If only one side finishes the handshake, nothing introduces the two nodes to each other again.
+    /// How long a handshake may take. Redis allows at least a second, but six nodes that start at
+    /// once on a small machine can be busy for longer than that. If only one side finishes the
+    /// handshake, nothing introduces the two nodes to each other again.
     long handshakeTimeoutMs() {
         return Math.max(nodeTimeoutMs, HANDSHAKE_MS_MIN);
     }

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
-/// Changes our configEpoch without an election: by a bump, or because another primary has the same one.
+/// Changes our configEpoch without an election: by a bump, or because another primary has the same
+/// one.
 final class Epochs {
     private final Core core;
     private final WriteLease lease;
     private final Heartbeats heartbeats;
 
-    /// Since when a primary with a smaller id has claimed slots of ours under our epoch, 0 when none does.
+    /// Since when a primary with a smaller id has claimed slots of ours under our epoch, 0 when
+    /// none does.
     private long conflictSinceMs;
 
     Epochs(Core core, WriteLease lease, Heartbeats heartbeats) {
@@ -16,7 +18,8 @@ final class Epochs {
         this.heartbeats = heartbeats;
     }
 
-    /// Takes a new configEpoch without asking anyone, unless ours is the newest of all (cluster spec, "configEpoch conflicts").
+    /// Takes a new configEpoch without asking anyone, unless ours is the newest of all (cluster
+    /// spec, "configEpoch conflicts").
     ///
     /// {@return whether we took a new one}
     boolean bump() {
@@ -30,8 +33,8 @@ final class Epochs {
         return true;
     }
 
-    /// `sender` has announced `configEpoch` as its own. Two primaries must not keep the same one: the one with
-    /// the smaller id takes a new one.
+    /// `sender` has announced `configEpoch` as its own. Two primaries must not keep the same one:
+    /// the one with the smaller id takes a new one.
     ///
     /// Redis always does that, and so lets an old primary with the smaller id win its slots back
     /// from the new primary. Here only a primary that may serve takes a new epoch. If both claim
@@ -61,7 +64,8 @@ final class Epochs {
         }
     }
 
-    /// Takes a new configEpoch, so that a replica that was elected unnoticed loses. Its history must rank below ours as well.
+    /// Takes a new configEpoch, so that a replica that was elected unnoticed loses. Its history
+    /// must rank below ours as well.
     void outbidReplicas() {
         takeAbove(core.table.maxEpoch());
         core.info(

@@ -9,17 +9,20 @@ import dev.dunlin.clusterbus.wire.MessageFlags;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// How a replica takes the place of its failed primary (cluster spec, "Replica election and promotion").
+/// How a replica takes the place of its failed primary (cluster spec, "Replica election and
+/// promotion").
 ///
 /// Legal transitions: `idle -> scheduled -> requested -> won`, and back to idle from every state:
 /// when the attempt expires, when the primary has recovered, or when the role or the primary
 /// changed. A vote does not say which attempt it is for, so nothing is kept from one attempt to the
 /// next.
 ///
-/// Redis waits 500 to 1000 ms before it asks, plus 1000 ms per rank, so that the replica with the newest data asks first. Here a
-/// replica does not wait once it knows that it has the newest data: every working sibling has sent its offset since the primary
-/// went down, and none is ahead. To find that out, it pings them as soon as it suspects the primary. Replicas of several failed
-/// primaries take turns, in the order of the primaries' ids, because an epoch has only one winner in the whole cluster.
+/// Redis waits 500 to 1000 ms before it asks, plus 1000 ms per rank, so that the replica with the
+/// newest data asks first. Here a replica does not wait once it knows that it has the newest data:
+/// every working sibling has sent its offset since the primary went down, and none is ahead. To
+/// find that out, it pings them as soon as it suspects the primary. Replicas of several failed
+/// primaries take turns, in the order of the primaries' ids, because an epoch has only one winner
+/// in the whole cluster.
 final class FailoverElection {
     private static final long DELAY_MS = 500;
     private static final int DELAY_JITTER_MS = 500;
@@ -27,17 +30,20 @@ final class FailoverElection {
     private static final long TURN_MS_MIN = 50;
     private static final long RETRY_MS_MIN = 250;
 
-    /// How long a manual failover waits for votes; short, because writes are paused meanwhile. Two shards that are handed over at
-    /// the same moment split the votes of an epoch, and one has to ask again.
+    /// How long a manual failover waits for votes; short, because writes are paused meanwhile. Two
+    /// shards that are handed over at the same moment split the votes of an epoch, and one has to
+    /// ask again.
     private static final long MANUAL_RETRY_MS = 100;
 
-    /// How many node timeouts a primary that is back has until the others stop counting it as failed.
+    /// How many node timeouts a primary that is back has until the others stop counting it as
+    /// failed.
     private static final int BACK_TIMEOUTS = 3;
 
     private static final long NOT_YET = -1;
     private static final long NEVER = Long.MAX_VALUE;
 
-    /// After this many attempts in a row a replica waits as long as Redis does: voters may have reasons it cannot see.
+    /// After this many attempts in a row a replica waits as long as Redis does: voters may have
+    /// reasons it cannot see.
     private static final int QUICK_ATTEMPTS_MAX = 3;
 
     private enum Phase {
@@ -49,7 +55,8 @@ final class FailoverElection {
     /// How this replica compares with its siblings.
     ///
     /// @param rank how many siblings are ahead
-    /// @param proven whether every sibling has sent its offset since the primary went down, and none is ahead
+    /// @param proven whether every sibling has sent its offset since the primary went down, and
+    ///     none is ahead
     record Standing(int rank, boolean proven) {}
 
     private final Core core;
@@ -70,8 +77,8 @@ final class FailoverElection {
     private int attempts;
     private long startMs;
 
-    /// When we decided to request votes. Every vote is given later than this, and its voter stands by it for an election timeout,
-    /// so votes count for that long from here.
+    /// When we decided to request votes. Every vote is given later than this, and its voter stands
+    /// by it for an election timeout, so votes count for that long from here.
     private long decidedMs;
 
     /// When the request was sent, [#NOT_YET] in the step that sends it.
@@ -146,7 +153,8 @@ final class FailoverElection {
         }
     }
 
-    /// A vote arrived. It counts when its voter has a vote and gave it in this attempt's epoch or later.
+    /// A vote arrived. It counts when its voter has a vote and gave it in this attempt's epoch or
+    /// later.
     void voteReceived(Node voter, long voterEpoch) {
         if (phase == Phase.REQUESTED && voter.isVoter() && voterEpoch >= epoch) {
             votes.add(voter.id());
@@ -199,14 +207,16 @@ final class FailoverElection {
     /// {@return whether replication from the failed primary has just resumed, so that the primary
     /// should stay in place}
     ///
-    /// A shard that restarts as a whole still counts as failed for a moment when its primary is there again, and a replica may lack its
-    /// last writes. If the others cannot hear the primary, we take its place after all, later.
+    /// A shard that restarts as a whole still counts as failed for a moment when its primary is
+    /// there again, and a replica may lack its last writes. If the others cannot hear the primary,
+    /// we take its place after all, later.
     private boolean isJustBack() {
         return backSinceMs != NEVER
                 && core.nowMs - backSinceMs <= BACK_TIMEOUTS * core.config.nodeTimeoutMs();
     }
 
-    /// {@return whether our data is recent enough to be promoted (`cluster-replica-validity-factor`)}
+    /// {@return whether our data is recent enough to be promoted
+    /// (`cluster-replica-validity-factor`)}
     private boolean dataIsFresh(Node primary) {
         HostStatus status = core.status;
 
@@ -265,8 +275,8 @@ final class FailoverElection {
         return new Standing(ahead, proven && ahead == 0);
     }
 
-    /// {@return whether a sibling asks before us: the one with more data does or, with equal data, the one with the smaller
-    /// id, so that two never ask at once}
+    /// {@return whether a sibling asks before us: the one with more data does or, with equal data,
+    /// the one with the smaller id, so that two never ask at once}
     static boolean isAhead(DataPosition theirs, NodeId id, DataPosition mine, NodeId myId) {
         return theirs.isAheadOf(mine) || (!mine.isAheadOf(theirs) && id.compareTo(myId) < 0);
     }
@@ -323,7 +333,8 @@ final class FailoverElection {
         }
     }
 
-    /// A sibling that has restarted may not know yet that the primary has failed, and would lose its head start.
+    /// A sibling that has restarted may not know yet that the primary has failed, and would lose
+    /// its head start.
     private void notifySiblingsAhead(Node primary) {
         for (Node sibling : primary.replicas) {
             if (!sibling.isMyself() && sibling.position().isAheadOf(core.position())) {

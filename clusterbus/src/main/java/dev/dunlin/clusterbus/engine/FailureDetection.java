@@ -84,7 +84,8 @@ final class FailureDetection {
         }
     }
 
-    /// We have ignored all messages for a while, and perhaps the answers that we still wait for. New links begin with new pings.
+    /// We have ignored all messages for a while, and perhaps the answers that we still wait for.
+    /// New links begin with new pings.
     void askAgain() {
         for (Node node : core.table.nodes()) {
             if (node.outbound != null
@@ -130,7 +131,8 @@ final class FailureDetection {
         }
     }
 
-    /// What a node sends on its own link shows that it is alive, but only an answer on ours confirms our lease.
+    /// What a node sends on its own link shows that it is alive, but only an answer on ours
+    /// confirms our lease.
     private boolean needsAnswerOf(Node node) {
         return lease.isAwaited() && node.isVoter();
     }
@@ -148,7 +150,8 @@ final class FailureDetection {
         return core.nowMs - node.pongReceivedMs > core.config.pingIntervalMs();
     }
 
-    /// Clients wait while a primary has no lease, so it asks again soon, however long the node timeout is.
+    /// Clients wait while a primary has no lease, so it asks again soon, however long the node
+    /// timeout is.
     private long heartbeatIntervalMs() {
         long usualMs = core.config.heartbeatIntervalMs();
         return core.myself().isVoter() && (core.recovering || !lease.held())
@@ -156,8 +159,9 @@ final class FailureDetection {
                 : usualMs;
     }
 
-    /// {@return whether to ping `node` more often than others. A primary pings the voters, for its lease, and its own replicas
-    /// too while it has none; a replica pings its primary, to notice early when that dies}
+    /// {@return whether to ping `node` more often than others. A primary pings the voters, for its
+    /// lease, and its own replicas too while it has none; a replica pings its primary, to notice
+    /// early when that dies}
     private boolean deservesHeartbeat(Node node) {
         Node myself = core.myself();
         if (myself.isReplica()) {
@@ -212,7 +216,8 @@ final class FailureDetection {
                 && hasCandidate(node);
     }
 
-    /// {@return whether a replica has told us, since `primary` fell silent, that it has all but the last moments of its data}
+    /// {@return whether a replica has told us, since `primary` fell silent, that it has all but the
+    /// last moments of its data}
     private boolean hasCandidate(Node primary) {
         if (!primary.isVoter()) {
             return false;
@@ -336,8 +341,9 @@ final class FailureDetection {
         core.topologyChanged();
     }
 
-    /// A failed primary with slots is about to be replaced, so it stays failed. If no replica has taken over
-    /// within two node timeouts, none will. One that has declared itself failed stays so until its recovery ends.
+    /// A failed primary with slots is about to be replaced, so it stays failed. If no replica has
+    /// taken over within two node timeouts, none will. One that has declared itself failed stays so
+    /// until its recovery ends.
     private boolean mayRecover(Node node) {
         if (node.isReplica() || node.slotCount() == 0) {
             return true;

@@ -15,7 +15,8 @@ import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What we learn from the gossip section and the extensions of a PING, PONG or MEET that a known node sends.
+/// What we learn from the gossip section and the extensions of a PING, PONG or MEET that a known
+/// node sends.
 final class GossipRules {
     /// How far ahead of our clock a gossiped PONG time may be, in milliseconds.
     private static final long CLOCK_SKEW_MS_MAX = 500;
@@ -32,7 +33,8 @@ final class GossipRules {
         this.membership = membership;
     }
 
-    /// {@return whether the sender says that we have failed, in which case its answer does not confirm our lease}
+    /// {@return whether the sender says that we have failed, in which case its answer does not
+    /// confirm our lease}
     static boolean holdsFailed(Gossip gossip, Node myself) {
         for (GossipEntry entry : gossip.entries()) {
             if (entry.node().equals(myself.id())) {
@@ -84,11 +86,12 @@ final class GossipRules {
         }
     }
 
-    /// Takes over the names in the extensions. A name that is no longer announced is removed; the shard id is kept, because
-    /// older servers never announce one.
+    /// Takes over the names in the extensions. A name that is no longer announced is removed; the
+    /// shard id is kept, because older servers never announce one.
     ///
-    /// A server that supports extensions but sends none does not know yet that we understand them. If we took that to mean that
-    /// it has no names, every node would forget the names of all others whenever it restarts.
+    /// A server that supports extensions but sends none does not know yet that we understand them.
+    /// If we took that to mean that it has no names, every node would forget the names of all
+    /// others whenever it restarts.
     void extensions(Node sender, Gossip gossip, boolean couldAnnounce) {
         sender.history = null;
         if (couldAnnounce && gossip.extensions().isEmpty()) {
@@ -136,8 +139,8 @@ final class GossipRules {
         }
     }
 
-    /// The sender was told to forget a node, so we forget it too. An entry about the sender itself is ignored: it makes no sense,
-    /// and would remove the node whose message is being processed.
+    /// The sender was told to forget a node, so we forget it too. An entry about the sender itself
+    /// is ignored: it makes no sense, and would remove the node whose message is being processed.
     private void forgotten(Node sender, ForgottenNodeExt forgotten) {
         Node node = core.table.find(forgotten.node());
         if (node == null

@@ -8,8 +8,9 @@ import dev.dunlin.clusterbus.wire.MessageFlags;
 
 /// Composes the header, in which every message describes this node.
 ///
-/// A replica sends the slots and the configEpoch of its primary (cluster spec, "Cluster nodes header"). If it sent its own,
-/// voters would refuse it and other nodes would correct it. A replica without a known primary claims no slots.
+/// A replica sends the slots and the configEpoch of its primary (cluster spec, "Cluster nodes
+/// header"). If it sent its own, voters would refuse it and other nodes would correct it. A replica
+/// without a known primary claims no slots.
 final class HeaderComposer {
     private final Core core;
     private final ClusterState state;

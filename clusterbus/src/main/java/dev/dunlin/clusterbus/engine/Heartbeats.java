@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Composes and sends PING, PONG and MEET (cluster spec, "Heartbeat and gossip packets").
 ///
-/// A complete gossip section has a tenth of the cluster, at least three entries, and all suspected nodes. Primaries ping
-/// each other far more often than Redis nodes do, for their leases, so a node that got a complete section within half
-/// a node timeout gets only the news: suspected nodes, and those that have just recovered. News spreads as fast as in
-/// Redis, and takes no more bandwidth.
+/// A complete gossip section has a tenth of the cluster, at least three entries, and all suspected
+/// nodes. Primaries ping each other far more often than Redis nodes do, for their leases, so a node
+/// that got a complete section within half a node timeout gets only the news: suspected nodes, and
+/// those that have just recovered. News spreads as fast as in Redis, and takes no more bandwidth.
 final class Heartbeats {
     private static final int ENTRIES_MIN = 3;
     private static final int PICKS_PER_ENTRY = 3;
@@ -58,7 +58,8 @@ final class Heartbeats {
         }
     }
 
-    /// Sends a PING on any link, even one that the peer opened; MFSTART is answered like that. The ping does not count as unanswered.
+    /// Sends a PING on any link, even one that the peer opened; MFSTART is answered like that. The
+    /// ping does not count as unanswered.
     void pingOn(Link link, @Nullable Node node) {
         core.outbox.send(link, new Ping(headers.header(), gossip(node, false)));
     }
@@ -182,7 +183,8 @@ final class Heartbeats {
                 NodeFlags.of(flags));
     }
 
-    /// Servers before 7.0 drop a PING with extensions, so only nodes that have shown that they understand them get any.
+    /// Servers before 7.0 drop a PING with extensions, so only nodes that have shown that they
+    /// understand them get any.
     private List<PingExtension> extensions(@Nullable Node receiver) {
         if (receiver == null || !receiver.has(NodeFlags.EXTENSIONS_SUPPORTED)) {
             return List.of();

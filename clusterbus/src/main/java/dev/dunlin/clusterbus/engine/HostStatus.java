@@ -7,11 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /// What the data node knows and the engine does not: where replication stands.
 ///
-/// @param offset replication offset: produced by a primary, processed (not merely received) by a replica
-/// @param primary the primary that `link` and `sinceMs` are about, null when the node does not replicate; a report
-///     about a former primary is ignored
+/// @param offset replication offset: produced by a primary, processed (not merely received) by a
+///     replica
+/// @param primary the primary that `link` and `sinceMs` are about, null when the node does not
+///     replicate; a report about a former primary is ignored
 /// @param link state of the replication link
-/// @param sinceMs time of the last byte from the primary when the link is up, of its loss when it is down
+/// @param sinceMs time of the last byte from the primary when the link is up, of its loss when it
+///     is down
 /// @param movingSlots whether a replica's data set says that its primary is in an atomic slot
 ///     migration
 /// @param stamp of the history that `offset` belongs to
@@ -30,7 +32,8 @@ public record HostStatus(
     public enum Link {
         /// There is none, or it was not up since the node started. The data may be of any age.
         NEVER_SYNCED,
-        /// There is none, and no data set of this shard: the first one has not arrived, or one is being loaded, or that failed.
+        /// There is none, and no data set of this shard: the first one has not arrived, or one is
+        /// being loaded, or that failed.
         NO_DATA,
         UP,
         DOWN
@@ -41,7 +44,8 @@ public record HostStatus(
         return primary(offset, HistoryStamp.UNKNOWN);
     }
 
-    /// {@return the same in a history with this stamp} It is also the status of a node that has loaded its files and has no role yet.
+    /// {@return the same in a history with this stamp} It is also the status of a node that has
+    /// loaded its files and has no role yet.
     public static HostStatus primary(long offset, HistoryStamp stamp) {
         return new HostStatus(offset, null, Link.NEVER_SYNCED, 0, false, stamp);
     }

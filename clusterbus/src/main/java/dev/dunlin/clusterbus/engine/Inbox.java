@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Takes a message apart and passes each part to the rule it concerns, in the same order as Redis.
 ///
-/// One thing happens later than in Redis: the PONG that answers a PING is composed only after everything in the PING was applied,
-/// because it says whether the sender may serve. Other nodes cannot see the difference.
+/// One thing happens later than in Redis: the PONG that answers a PING is composed only after
+/// everything in the PING was applied, because it says whether the sender may serve. Other nodes
+/// cannot see the difference.
 final class Inbox {
     private final Core core;
     private final Links links;
@@ -86,7 +87,8 @@ final class Inbox {
         }
     }
 
-    /// A light message does not name its sender, so it is accepted only on a link that is bound to a member.
+    /// A light message does not name its sender, so it is accepted only on a link that is bound to
+    /// a member.
     private void light(Link link, LightPublish message) {
         Node node = link.node;
         if (node == null || node.inHandshake()) {
@@ -157,8 +159,8 @@ final class Inbox {
         }
     }
 
-    /// Answers a node that uses the id of another member. The answer does not confirm its lease, so it does not serve.
-    /// Nothing else in its message is used.
+    /// Answers a node that uses the id of another member. The answer does not confirm its lease, so
+    /// it does not serve. Nothing else in its message is used.
     private void answerDouble(Link link, Node member, BusMessage.Headed message) {
         if (message instanceof BusMessage.Heartbeat && !(message instanceof Pong)) {
             heartbeats.answer(link, member, false);
@@ -326,7 +328,8 @@ final class Inbox {
                 ip, header.port(), header.busPort(), header.secondaryPort(), hostname);
     }
 
-    /// Without a configured address, this node learns its own from the connections that others make to it.
+    /// Without a configured address, this node learns its own from the connections that others make
+    /// to it.
     private void discoverOwnIp(Link link, boolean meet) {
         Node myself = core.myself();
         if (!link.id.inbound()

@@ -4,12 +4,14 @@ package dev.dunlin.clusterbus.engine;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.BusHeader;
 
-/// What a primary promises the other primaries by answering their pings: the counterpart of [WriteLease].
+/// What a primary promises the other primaries by answering their pings: the counterpart of
+/// [WriteLease].
 ///
-/// An answer confirms the asker's lease for [EngineConfig#leaseMsOf]. During that time we do not vote for a replacement of the
-/// asker, unless it agreed to a manual failover. The answer confirms nothing if we have voted for a replacement, if the asker
-/// has failed, or if another node owns slots that it claims. To say so, our gossip then contains the asker itself, flagged FAIL.
-/// Redis ignores such an entry about itself.
+/// An answer confirms the asker's lease for [EngineConfig#leaseMsOf]. During that time we do not
+/// vote for a replacement of the asker, unless it agreed to a manual failover. The answer confirms
+/// nothing if we have voted for a replacement, if the asker has failed, or if another node owns
+/// slots that it claims. To say so, our gossip then contains the asker itself, flagged FAIL. Redis
+/// ignores such an entry about itself.
 final class LeaseGrants {
     private final Core core;
 
@@ -17,7 +19,8 @@ final class LeaseGrants {
         this.core = core;
     }
 
-    /// {@return whether our answer to `asker`, which sent `header`, confirms its lease; calling this makes the promise}
+    /// {@return whether our answer to `asker`, which sent `header`, confirms its lease; calling
+    /// this makes the promise}
     boolean grant(Node asker, BusHeader header) {
         boolean confirmed =
                 !asker.isFailed()
@@ -30,7 +33,8 @@ final class LeaseGrants {
         return confirmed;
     }
 
-    /// {@return whether our answer confirms the lease of a node that is not a member} It may be a primary that was replaced and forgotten.
+    /// {@return whether our answer confirms the lease of a node that is not a member} It may be a
+    /// primary that was replaced and forgotten.
     boolean grantsUnknown(BusHeader header) {
         SlotSet slots = header.isPrimary() ? header.slots() : SlotSet.EMPTY;
         for (int slot = slots.next(0); slot >= 0; slot = slots.next(slot + 1)) {

@@ -5,14 +5,16 @@ import dev.dunlin.clusterbus.model.NodeAddress;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/// One connection. Legal transitions: outbound `connecting -> open -> gone`, or `connecting -> gone`; inbound `open -> gone`.
+/// One connection. Legal transitions: outbound `connecting -> open -> gone`, or `connecting ->
+/// gone`; inbound `open -> gone`.
 final class Link {
     /// Unanswered pings beyond this number are not remembered.
     static final int PINGS_IN_FLIGHT_MAX = 16;
 
     final LinkId id;
 
-    /// The node at the other end. An inbound link is bound when its first message names a known node.
+    /// The node at the other end. An inbound link is bound when its first message names a known
+    /// node.
     @Nullable Node node;
 
     final String peerIp;
@@ -23,7 +25,8 @@ final class Link {
     /// Whether it was opened only to find out which node is at that address; see [Lookups].
     boolean trial;
 
-    /// The address that the member at the other end last announced, and when; null before it has announced one.
+    /// The address that the member at the other end last announced, and when; null before it has
+    /// announced one.
     @Nullable NodeAddress heardFrom;
 
     long heardMs;
@@ -31,7 +34,8 @@ final class Link {
     /// Whether we have logged that the other end uses the id of a member at another address.
     boolean doubleReported;
 
-    /// Send times of the pings that were sent here and not answered, oldest first; 0 for one that no longer counts.
+    /// Send times of the pings that were sent here and not answered, oldest first; 0 for one that
+    /// no longer counts.
     final ArrayDeque<Long> pingsInFlight = new ArrayDeque<>();
 
     /// The answers that are still to come confirm nothing: their pings were sent too early.

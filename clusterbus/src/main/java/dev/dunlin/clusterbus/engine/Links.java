@@ -5,8 +5,8 @@ import dev.dunlin.clusterbus.model.NodeFlags;
 import java.util.HashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The two connections to each node: the one we opened, on which we ask and announce, and the one it opened, on which it
-/// does. Each side answers on the link it was asked on.
+/// The two connections to each node: the one we opened, on which we ask and announce, and the one
+/// it opened, on which it does. Each side answers on the link it was asked on.
 final class Links {
     private static final long RECONNECT_MS = 100;
     private static final long RECONNECT_FAILED_MS_MAX = 1000;
@@ -139,7 +139,8 @@ final class Links {
         core.outbox.changed();
     }
 
-    /// Binds an inbound link to the node that sends on it. A node has only one, so an older one is closed.
+    /// Binds an inbound link to the node that sends on it. A node has only one, so an older one is
+    /// closed.
     void bind(Link link, Node node) {
         if (link.node == node) {
             return;

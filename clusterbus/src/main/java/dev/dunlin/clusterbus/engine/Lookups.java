@@ -10,22 +10,25 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds a node that no longer answers at its old address, by looking up its name.
 ///
-/// In Redis a node that has moved must connect to the others by itself. If all nodes move at once, none knows another's new
-/// address, and the cluster stays down for good. The names that nodes announce still lead to them, so we look those up.
+/// In Redis a node that has moved must connect to the others by itself. If all nodes move at once,
+/// none knows another's new address, and the cluster stays down for good. The names that nodes
+/// announce still lead to them, so we look those up.
 ///
-/// Legal transitions: `silent -> asked -> trying -> found`, back to silent when the name has no address, has no new one, or
-/// another node is there. A new address is tried on a separate connection, next to the old one, and is accepted only when the
-/// node itself answers there: names are often out of date, and the address may now belong to a node of another cluster.
+/// Legal transitions: `silent -> asked -> trying -> found`, back to silent when the name has no
+/// address, has no new one, or another node is there. A new address is tried on a separate
+/// connection, next to the old one, and is accepted only when the node itself answers there: names
+/// are often out of date, and the address may now belong to a node of another cluster.
 ///
-/// Some nodes announce a name in place of an address (`cluster-announce-ip` takes anything). That name is
-/// looked up before we connect at all.
+/// Some nodes announce a name in place of an address (`cluster-announce-ip` takes anything). That
+/// name is looked up before we connect at all.
 final class Lookups {
     /// How many names are looked up at a time. If more nodes are lost, they take turns.
     private static final int PENDING_MAX = 16;
 
     private static final long INTERVAL_MS_MIN = 250;
 
-    /// When a connect has no result after this time, the name is looked up, however long the node timeout is.
+    /// When a connect has no result after this time, the name is looked up, however long the node
+    /// timeout is.
     private static final long UNANSWERED_MS_MAX = 500;
 
     private final Core core;
@@ -133,7 +136,8 @@ final class Lookups {
         return candidates.isEmpty() ? null : candidates.get(node.lookups++ % candidates.size());
     }
 
-    /// {@return whether another member is known to be at `ip`; a second connection would only make it close our link to it}
+    /// {@return whether another member is known to be at `ip`; a second connection would only make
+    /// it close our link to it}
     private boolean livesAnother(Node node, String ip) {
         for (Node other : core.table.nodes()) {
             if (other != node
@@ -146,8 +150,8 @@ final class Lookups {
         return false;
     }
 
-    /// {@return whether this node is on loopback itself. Only then is a loopback address worth trying: machines often resolve
-    /// their own name to one, and it must not spread to others}
+    /// {@return whether this node is on loopback itself. Only then is a loopback address worth
+    /// trying: machines often resolve their own name to one, and it must not spread to others}
     private boolean isLocal() {
         String mine = core.myself().address.ip();
         return mine.isEmpty() || isLoopback(mine);

@@ -4,13 +4,16 @@ package dev.dunlin.clusterbus.engine;
 import dev.dunlin.clusterbus.wire.MfStart;
 import org.jspecify.annotations.Nullable;
 
-/// A failover agreed between a replica and its healthy primary, without loss (cluster spec, "Manual failover").
+/// A failover agreed between a replica and its healthy primary, without loss (cluster spec, "Manual
+/// failover").
 ///
-/// Replica: `idle -> asked (MFSTART) -> caught up -> idle`, where caught up means that the replica has processed everything up
-/// to exactly the offset at which the primary paused; FORCE goes from idle to caught up. Primary: `idle -> pausing -> paused
-/// -> idle`; it says PAUSED only when the data loop has reported the offset at which writes stopped. Either side gives up after
-/// [EngineConfig#manualFailoverTimeoutMs], the replica first, since it started first. The deadline is checked in every step.
-/// The replica may have won at the last moment, so a primary that gives up has its lease confirmed again.
+/// Replica: `idle -> asked (MFSTART) -> caught up -> idle`, where caught up means that the replica
+/// has processed everything up to exactly the offset at which the primary paused; FORCE goes from
+/// idle to caught up. Primary: `idle -> pausing -> paused -> idle`; it says PAUSED only when the
+/// data loop has reported the offset at which writes stopped. Either side gives up after
+/// [EngineConfig#manualFailoverTimeoutMs], the replica first, since it started first. The deadline
+/// is checked in every step. The replica may have won at the last moment, so a primary that gives
+/// up has its lease confirmed again.
 final class ManualFailover {
     private static final long NO_OFFSET = -1;
 
@@ -113,7 +116,8 @@ final class ManualFailover {
         }
     }
 
-    /// `sender` has restarted. If it is our primary, it does not know that it has promised to pause.
+    /// `sender` has restarted. If it is our primary, it does not know that it has promised to
+    /// pause.
     void primaryRestarted(Node sender) {
         if (sender == core.myself().primary && pausedOffset != NO_OFFSET) {
             core.warn("manual failover ended because the primary has restarted");
@@ -147,7 +151,8 @@ final class ManualFailover {
         }
     }
 
-    /// The offsets must be equal: one beyond the paused offset would mean that the primary wrote after it had paused.
+    /// The offsets must be equal: one beyond the paused offset would mean that the primary wrote
+    /// after it had paused.
     void checkCaughtUp() {
         if (phase == Phase.ASKED
                 && pausedOffset != NO_OFFSET

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Which nodes belong to the cluster, and at which addresses.
 ///
-/// A node joins by a handshake, which only CLUSTER MEET starts, on either side, or through the gossip of a node that is a member
-/// already. So two clusters do not merge because an address was reused. Legal transitions: `unknown -> handshake -> member`,
-/// `unknown -> member` by gossip, `handshake -> unknown` after a node timeout, `member -> unknown` by CLUSTER FORGET, by a
+/// A node joins by a handshake, which only CLUSTER MEET starts, on either side, or through the
+/// gossip of a node that is a member already. So two clusters do not merge because an address was
+/// reused. Legal transitions: `unknown -> handshake -> member`, `unknown -> member` by gossip,
+/// `handshake -> unknown` after a node timeout, `member -> unknown` by CLUSTER FORGET, by a
 /// forgotten-node extension, or by RESET.
 final class Membership {
     /// The table never gets larger than this, whatever gossip and MEET bring.
@@ -30,7 +31,8 @@ final class Membership {
         this.blacklist = blacklist;
     }
 
-    /// Starts a handshake with the node at `address`, unless one is under way. With `meet` the other side is asked to admit us.
+    /// Starts a handshake with the node at `address`, unless one is under way. With `meet` the
+    /// other side is asked to admit us.
     ///
     /// {@return the node in handshake, or null when none was started}
     @Nullable Node startHandshake(NodeAddress address, boolean meet) {
@@ -94,10 +96,11 @@ final class Membership {
                         + link.id);
     }
 
-    /// {@return whether the node on `link` uses the id of a member that is well and at another address, as happens when a node is
-    /// started with a copy of another's nodes.conf}
+    /// {@return whether the node on `link` uses the id of a member that is well and at another
+    /// address, as happens when a node is started with a copy of another's nodes.conf}
     ///
-    /// Redis keeps switching between the two for ever. A member that has really moved no longer sends on its old links.
+    /// Redis keeps switching between the two for ever. A member that has really moved no longer
+    /// sends on its old links.
     boolean isDouble(Node node, Link link, NodeAddress claimed) {
         Link ours = node.outbound;
         Link theirs = node.inbound;
@@ -126,7 +129,8 @@ final class Membership {
         return isDouble;
     }
 
-    /// Another node answers at the address of this one. The name and the ports are kept, for [Lookups].
+    /// Another node answers at the address of this one. The name and the ports are kept, for
+    /// [Lookups].
     void lostAddress(Node node) {
         links.dropOutbound(node);
         if (NumericAddress.isName(node.address.ip())) {

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// What the engine knows about one node; this node has such an entry too.
 ///
-/// Nodes are compared by identity and ordered by id. Roles, slots and membership are changed only through [ClusterTable]
-/// and [Roles], which keep both ends of each relation consistent. Invariant: exactly one of PRIMARY and REPLICA is set;
-/// `primary` is null for a primary.
+/// Nodes are compared by identity and ordered by id. Roles, slots and membership are changed only
+/// through [ClusterTable] and [Roles], which keep both ends of each relation consistent. Invariant:
+/// exactly one of PRIMARY and REPLICA is set; `primary` is null for a primary.
 final class Node implements Comparable<Node> {
     /// Far more than a replica in sync needs for what its primary has just written.
     private static final long SETTLED_MS = 100;
@@ -32,7 +32,8 @@ final class Node implements Comparable<Node> {
 
     final long createdMs;
 
-    /// The epoch of this node's own claims. A replica keeps the last one it had as a primary; for its claims see [#claimEpoch].
+    /// The epoch of this node's own claims. A replica keeps the last one it had as a primary; for
+    /// its claims see [#claimEpoch].
     long configEpoch;
 
     @Nullable Node primary;
@@ -42,7 +43,8 @@ final class Node implements Comparable<Node> {
     private int slotCount;
     private @Nullable SlotSet slotSet = SlotSet.EMPTY;
 
-    /// When we sent the ping that is still unanswered, 0 when there is none. Kept across reconnects.
+    /// When we sent the ping that is still unanswered, 0 when there is none. Kept across
+    /// reconnects.
     long pingSentMs;
 
     long pongReceivedMs;
@@ -66,7 +68,8 @@ final class Node implements Comparable<Node> {
 
     long offsetReceivedMs;
 
-    /// What its last heartbeat said about that offset; null unless it is a Dunlin replica of our shard.
+    /// What its last heartbeat said about that offset; null unless it is a Dunlin replica of our
+    /// shard.
     @Nullable HistoryExt history;
 
     /// Whether its last heartbeat named any slots, as its own or as those of its primary.
@@ -84,7 +87,8 @@ final class Node implements Comparable<Node> {
     /// Whether it is our primary and has named us as the replica with the newest data.
     boolean nominatedUs;
 
-    /// The offset of a message that came at least [#SETTLED_MS] before the last one. A replica that is in sync has this much.
+    /// The offset of a message that came at least [#SETTLED_MS] before the last one. A replica that
+    /// is in sync has this much.
     long settledOffset;
 
     private long laterOffset;
@@ -93,8 +97,8 @@ final class Node implements Comparable<Node> {
     /// Since when this primary has slots and no working replica, 0 if it has one.
     long orphanedSinceMs;
 
-    /// When we last voted for a replica of this primary, not counting repeated votes, and for which one. 0 and null when there is
-    /// no such vote, or it is settled.
+    /// When we last voted for a replica of this primary, not counting repeated votes, and for which
+    /// one. 0 and null when there is no such vote, or it is settled.
     long votedAtMs;
 
     @Nullable NodeId votedFor;
@@ -138,8 +142,8 @@ final class Node implements Comparable<Node> {
     /// Whether its headers say that it has paused writes for a manual failover.
     boolean paused;
 
-    /// The address behind the name that this node announces in place of one. Null until the name is resolved, and for a
-    /// node that announces an address.
+    /// The address behind the name that this node announces in place of one. Null until the name is
+    /// resolved, and for a node that announces an address.
     @Nullable String resolvedIp;
 
     /// A trial connection to an address where it may be now; see [Lookups].
@@ -286,7 +290,8 @@ final class Node implements Comparable<Node> {
                 history == null ? HistoryStamp.UNKNOWN.epoch() : history.epoch(), offset);
     }
 
-    /// {@return whether its process is known to be gone: nothing listens at its address, or another node does}
+    /// {@return whether its process is known to be gone: nothing listens at its address, or another
+    /// node does}
     boolean isGone() {
         return refusedConnects > 0 || has(NodeFlags.NOADDR);
     }
@@ -361,7 +366,8 @@ final class Node implements Comparable<Node> {
         return view;
     }
 
-    /// A node without an address is shown as Redis shows it. Its ports are kept for when it is found again.
+    /// A node without an address is shown as Redis shows it. Its ports are kept for when it is
+    /// found again.
     private NodeAddress shownAddress() {
         return has(NodeFlags.NOADDR) ? NodeAddress.NONE.withHostname(address.hostname()) : address;
     }

@@ -9,7 +9,8 @@ final class NumericAddress {
 
     private NumericAddress() {}
 
-    /// {@return whether `text` can only be a name. A cheap test, for text that was checked when it arrived}
+    /// {@return whether `text` can only be a name. A cheap test, for text that was checked when it
+    /// arrived}
     static boolean isName(String text) {
         if (text.indexOf(':') >= 0) {
             return false;

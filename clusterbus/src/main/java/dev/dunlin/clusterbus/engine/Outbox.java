@@ -49,8 +49,9 @@ final class Outbox {
         viewStale = true;
     }
 
-    /// The table changed in a way that safety does not depend on, so it goes to disk with the next save, or after a second. The
-    /// verdict that a node has failed must not wait for a busy disk: until it is sent, no replica can replace a dead primary.
+    /// The table changed in a way that safety does not depend on, so it goes to disk with the next
+    /// save, or after a second. The verdict that a node has failed must not wait for a busy disk:
+    /// until it is sent, no replica can replace a dead primary.
     void saveSoon(long nowMs) {
         saveDueMs = Math.min(saveDueMs, nowMs + SAVE_SOON_MS);
         viewStale = true;
@@ -149,8 +150,9 @@ final class Outbox {
 
     /// {@return all collected effects, in order; the outbox is empty afterwards}
     ///
-    /// @param onlyLosesSlots whether all that changes in the view is that this node loses slots. Clients have waited long enough
-    ///     in a failover by then, so such a view does not wait for the disk
+    /// @param onlyLosesSlots whether all that changes in the view is that this node loses slots.
+    ///     Clients have waited long enough in a failover by then, so such a view does not wait for
+    ///     the disk
     List<Effect> take(
             Effect.@Nullable Persist persist,
             Effect.@Nullable PublishView view,

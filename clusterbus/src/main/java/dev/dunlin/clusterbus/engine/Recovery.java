@@ -9,14 +9,17 @@ import java.util.List;
 
 /// Decides whether a primary that has restarted keeps its slots (ADR 32).
 ///
-/// Its files may be older than the memory of a replica. So it neither serves nor feeds replicas until it has compared its data with
-/// that of every other node of its shard. If a replica is ahead, the primary declares itself failed, and an ordinary election follows.
-/// Once it has heard from all, it nominates the replica with the newest data, which then stands even if it has restarted too.
+/// Its files may be older than the memory of a replica. So it neither serves nor feeds replicas
+/// until it has compared its data with that of every other node of its shard. If a replica is
+/// ahead, the primary declares itself failed, and an ordinary election follows. Once it has heard
+/// from all, it nominates the replica with the newest data, which then stands even if it has
+/// restarted too.
 ///
-/// Legal transitions: `recovering -> primary` when no replica is ahead; `recovering -> replica` by losing its slots.
+/// Legal transitions: `recovering -> primary` when no replica is ahead; `recovering -> replica` by
+/// losing its slots.
 final class Recovery {
-    /// How many node timeouts a silent node is waited for. It may be frozen or cut off, and have all data in its memory. A node whose
-    /// process is gone gets one node timeout.
+    /// How many node timeouts a silent node is waited for. It may be frozen or cut off, and have
+    /// all data in its memory. A node whose process is gone gets one node timeout.
     private static final int SILENT_TIMEOUTS = 10;
 
     private static final long HEAD_START_MS = 50;
@@ -75,8 +78,8 @@ final class Recovery {
         }
     }
 
-    /// A replica that has not noticed the end of its link may have applied more than it reports. A former primary that still claims
-    /// slots will follow us as soon as it hears who has them.
+    /// A replica that has not noticed the end of its link may have applied more than it reports. A
+    /// former primary that still claims slots will follow us as soon as it hears who has them.
     private boolean hasAnswered(Node member) {
         return member.answeredMs != 0
                 && (member.primary == core.myself() || !member.claimsSlots)
@@ -96,7 +99,8 @@ final class Recovery {
                 : one.position().isAheadOf(other.position());
     }
 
-    /// A Dunlin replica that is ahead is waited for as long as it answers. Other servers know no nomination, and may never stand.
+    /// A Dunlin replica that is ahead is waited for as long as it answers. Other servers know no
+    /// nomination, and may never stand.
     private boolean isGivenUp(Node member) {
         boolean willStand = isAhead(member) && member.history != null;
         long sinceMs = willStand ? member.answeredMs : core.startedMs;
@@ -104,8 +108,9 @@ final class Recovery {
                 > core.config.nodeTimeoutMs() * (member.isGone() ? 1 : SILENT_TIMEOUTS);
     }
 
-    /// Repeats itself, because messages get lost, and other servers clear the failure of a node that answers. The replicas are told last:
-    /// a voter that gets the vote request first still stands by the lease that it has confirmed.
+    /// Repeats itself, because messages get lost, and other servers clear the failure of a node
+    /// that answers. The replicas are told last: a voter that gets the vote request first still
+    /// stands by the lease that it has confirmed.
     private void stepDown(Node newest, boolean nominate) {
         if (core.nowMs < declareMs || (!declared && linkedVoters() < core.table.quorum())) {
             return;

@@ -4,9 +4,11 @@ package dev.dunlin.clusterbus.engine;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import org.jspecify.annotations.Nullable;
 
-/// Moves a spare replica to a primary that has lost all of its own (cluster spec, "Replica migration").
+/// Moves a spare replica to a primary that has lost all of its own (cluster spec, "Replica
+/// migration").
 ///
-/// One replica moves at a time: the one with the smallest id among all replicas of the primaries that have the most.
+/// One replica moves at a time: the one with the smallest id among all replicas of the primaries
+/// that have the most.
 final class ReplicaMigration {
     private static final long ORPHANED_MS_MIN = 5000;
 

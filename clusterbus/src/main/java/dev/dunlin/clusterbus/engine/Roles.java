@@ -7,9 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Which nodes are primaries, and which are replicas of which primary; this node included.
 ///
-/// Legal transitions of this node: `replica -> primary` by winning an election, by TAKEOVER, by RESET; `primary -> replica` by
-/// losing its last slot to a node of newer epoch or by CLUSTER REPLICATE; `replica -> replica` of another primary. Other nodes
-/// have the role that their own headers say.
+/// Legal transitions of this node: `replica -> primary` by winning an election, by TAKEOVER, by
+/// RESET; `primary -> replica` by losing its last slot to a node of newer epoch or by CLUSTER
+/// REPLICATE; `replica -> replica` of another primary. Other nodes have the role that their own
+/// headers say.
 final class Roles {
     private final Core core;
     private final Heartbeats heartbeats;
@@ -23,7 +24,8 @@ final class Roles {
         this.manualFailover = manualFailover;
     }
 
-    /// Takes the place of our primary: role, slots and epoch. All this is on disk before other nodes are told.
+    /// Takes the place of our primary: role, slots and epoch. All this is on disk before other
+    /// nodes are told.
     void promote(long epoch) {
         Node myself = core.myself();
         Node failed = myself.primary;
@@ -57,8 +59,8 @@ final class Roles {
 
     /// Makes this node a replica of `primary`.
     ///
-    /// If our data is that of another shard, it is worth nothing there, and the offset starts at zero; with the
-    /// old offset we could win elections.
+    /// If our data is that of another shard, it is worth nothing there, and the offset starts at
+    /// zero; with the old offset we could win elections.
     void replicate(Node primary) {
         replicate(primary, !ClusterTable.sameShard(core.myself(), primary));
     }
@@ -124,8 +126,8 @@ final class Roles {
         followGrandPrimary();
     }
 
-    /// {@return whether a replica's header was overtaken, on the other link, by the news that it has replaced `primary`} Its siblings
-    /// would go back to the old primary.
+    /// {@return whether a replica's header was overtaken, on the other link, by the news that it
+    /// has replaced `primary`} Its siblings would go back to the old primary.
     private static boolean isFromBeforeElection(Node sender, Node primary, BusHeader header) {
         return sender.isVoter()
                 && ClusterTable.sameShard(primary, sender)
@@ -165,7 +167,8 @@ final class Roles {
         core.topologyChanged();
     }
 
-    /// Our primary turned out to be a replica itself: replicas are never chained, so we follow its primary.
+    /// Our primary turned out to be a replica itself: replicas are never chained, so we follow its
+    /// primary.
     private void followGrandPrimary() {
         Node myself = core.myself();
         Node primary = myself.primary;

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The CLUSTER subcommands about slots: ADDSLOTS, DELSLOTS, FLUSHSLOTS, SETSLOT.
 ///
-/// None of them asks other nodes; if two nodes claim the same slot, their epochs decide later. Error texts are Redis's.
+/// None of them asks other nodes; if two nodes claim the same slot, their epochs decide later.
+/// Error texts are Redis's.
 final class SlotCommands {
     private final Core core;
     private final Epochs epochs;

@@ -9,14 +9,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which slots belong to which node, by epochs alone (cluster spec, "Hash slots configuration propagation").
+/// Decides which slots belong to which node, by epochs alone (cluster spec, "Hash slots
+/// configuration propagation").
 ///
-/// A claim wins a slot that is unbound, no longer claimed by its owner, or claimed under an older epoch. A slot that its owner
-/// stops claiming stays bound to it, so that clients are redirected somewhere, but any other node can claim it.
+/// A claim wins a slot that is unbound, no longer claimed by its owner, or claimed under an older
+/// epoch. A slot that its owner stops claiming stays bound to it, so that clients are redirected
+/// somewhere, but any other node can claim it.
 ///
-/// A primary that has been replaced wins only slots that nobody claims. It may have taken others just before it died, without telling anybody;
-/// with them it would stay a primary, and its shard would be split in two (ADR 21). The same holds for one that has restarted,
-/// because its replica may be elected at any moment.
+/// A primary that has been replaced wins only slots that nobody claims. It may have taken others
+/// just before it died, without telling anybody; with them it would stay a primary, and its shard
+/// would be split in two (ADR 21). The same holds for one that has restarted, because its replica
+/// may be elected at any moment.
 final class SlotOwnership {
     private final Core core;
     private final HeaderComposer headers;
@@ -117,7 +120,8 @@ final class SlotOwnership {
 
     /// {@return those of `slots` that a replaced or restarted primary may still win under `epoch`}
     ///
-    /// We keep our own under a newer epoch, which tells it so. Without a lease we may not, and give way: the majority may have accepted its claim.
+    /// We keep our own under a newer epoch, which tells it so. Without a lease we may not, and give
+    /// way: the majority may have accepted its claim.
     private SlotSet withoutLateClaims(Node claimant, SlotSet slots, long epoch) {
         Node myself = core.myself();
         var left = SlotSet.builder();
@@ -139,8 +143,8 @@ final class SlotOwnership {
         return left.build();
     }
 
-    /// Updates the migrating and importing marks of a slot that has a new owner. They follow a failover on the other side, and
-    /// are removed when the slot went elsewhere.
+    /// Updates the migrating and importing marks of a slot that has a new owner. They follow a
+    /// failover on the other side, and are removed when the slot went elsewhere.
     private void openSlotLost(int slot, Node claimant) {
         Node target = core.table.migrating.get(slot);
         if (target != null && !ClusterTable.sameShard(claimant, core.myself())) {
@@ -207,8 +211,8 @@ final class SlotOwnership {
         }
     }
 
-    /// Corrects a primary that claims a slot which another node owns under a newer epoch. One UPDATE at a time is enough: if the
-    /// primary still claims too much, its next message shows it.
+    /// Corrects a primary that claims a slot which another node owns under a newer epoch. One
+    /// UPDATE at a time is enough: if the primary still claims too much, its next message shows it.
     void correct(Node sender, BusHeader header) {
         if (!header.isPrimary() || header.slots().equals(sender.slots())) {
             return;
@@ -229,7 +233,8 @@ final class SlotOwnership {
                         core.table.claimedSlots(owner)));
     }
 
-    /// {@return the owner of the first of `slots` that is not `claimant`'s and is known under a newer epoch, or null}
+    /// {@return the owner of the first of `slots` that is not `claimant`'s and is known under a
+    /// newer epoch, or null}
     @Nullable Node newerOwner(SlotSet slots, @Nullable Node claimant, long epoch) {
         for (int slot = slots.next(0); slot >= 0; slot = slots.next(slot + 1)) {
             Node owner = core.table.owner(slot);

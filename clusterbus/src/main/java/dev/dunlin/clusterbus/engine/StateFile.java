@@ -67,7 +67,8 @@ final class StateFile {
         return new PersistedState(table.currentEpoch(), table.lastVoteEpoch(), nodes, openSlots);
     }
 
-    /// Rebuilds the table. All times start again now, so nothing that was outstanding before counts against a node.
+    /// Rebuilds the table. All times start again now, so nothing that was outstanding before counts
+    /// against a node.
     static ClusterTable load(PersistedState state, RandomGenerator random, long nowMs) {
         PersistedNode me = state.myself();
         var table = new ClusterTable(node(me, random, nowMs));

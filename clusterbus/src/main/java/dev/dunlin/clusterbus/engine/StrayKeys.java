@@ -5,16 +5,19 @@ import dev.dunlin.clusterbus.model.SlotSet;
 
 /// Decides what a node that begins to be a primary does with keys of slots that it does not own.
 ///
-/// - Keys from a file are deleted unless the slot is marked as importing. The file is older than the slot's migration, and the
-///   keys may have been changed or deleted since.
-/// - The same holds for a former primary that has not synced since, and for a replica whose primary lost the slot while
-///   replication was down.
-/// - Any other keys of a replica were being imported by its primary, so the slot is marked as importing.
-/// - Slots without an owner are taken only if no other node has slots. That is how a data set gets into a new cluster.
+/// - Keys from a file are deleted unless the slot is marked as importing. The file is older than
+///   the slot's migration, and the keys may have been changed or deleted since.
+/// - The same holds for a former primary that has not synced since, and for a replica whose primary
+///   lost the slot while replication was down.
+/// - Any other keys of a replica were being imported by its primary, so the slot is marked as
+///   importing.
+/// - Slots without an owner are taken only if no other node has slots. That is how a data set gets
+///   into a new cluster.
 final class StrayKeys {
     private final Core core;
 
-    /// Whether the data is as it was loaded, or as this node had it when it was a primary, so that it lacks later deletions.
+    /// Whether the data is as it was loaded, or as this node had it when it was a primary, so that
+    /// it lacks later deletions.
     private boolean unsynced = true;
 
     /// Slots that our shard has lost, and whose keys our primary may not have deleted here yet.

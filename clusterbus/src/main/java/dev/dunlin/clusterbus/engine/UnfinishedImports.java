@@ -5,10 +5,12 @@ import dev.dunlin.clusterbus.model.NodeFlags;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Finishes a key-by-key migration whose source has given the slot up, but whose last SETSLOT never reached this node or its disk.
+/// Finishes a key-by-key migration whose source has given the slot up, but whose last SETSLOT never
+/// reached this node or its disk.
 ///
-/// The importing mark alone proves nothing: it may be left from an earlier attempt, and the slot may have gone to a third node. So
-/// this node takes the slot only after every other primary has answered without claiming it.
+/// The importing mark alone proves nothing: it may be left from an earlier attempt, and the slot
+/// may have gone to a third node. So this node takes the slot only after every other primary has
+/// answered without claiming it.
 final class UnfinishedImports {
     private final Core core;
     private final Epochs epochs;
@@ -45,7 +47,8 @@ final class UnfinishedImports {
                 && core.table.isUnclaimed(slot);
     }
 
-    /// {@return whether all other primaries have answered a ping that was sent at `sinceMs` or later}; asks those that have not.
+    /// {@return whether all other primaries have answered a ping that was sent at `sinceMs` or
+    /// later}; asks those that have not.
     private boolean allHaveAnswered(long sinceMs) {
         boolean all = true;
         for (Node node : core.table.nodes()) {

@@ -4,7 +4,8 @@ package dev.dunlin.clusterbus.engine;
 import dev.dunlin.clusterbus.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a primary votes for a replica (cluster spec, "Replica election and promotion"). Pure: facts in, answer out.
+/// Decides whether a primary votes for a replica (cluster spec, "Replica election and promotion").
+/// Pure: facts in, answer out.
 final class VoteRules {
     private VoteRules() {}
 
@@ -34,14 +35,16 @@ final class VoteRules {
 
     /// The primary to be replaced, as the voter knows it.
     ///
-    /// @param leasePromised whether the voter confirmed its lease so recently that it may still serve
+    /// @param leasePromised whether the voter confirmed its lease so recently that it may still
+    ///     serve
     /// @param votedAtMs when the voter last voted for a replica of it, and for which
     record Incumbent(
             boolean failed, boolean leasePromised, long votedAtMs, @Nullable NodeId votedFor) {}
 
     /// The request.
     ///
-    /// @param incumbent null when the candidate is not a replica in the voter's table, or its primary is not known
+    /// @param incumbent null when the candidate is not a replica in the voter's table, or its
+    ///     primary is not known
     /// @param forced a manual failover: the primary agreed, or the operator decided
     /// @param staleClaim whether the voter knows a newer epoch for a slot the candidate claims
     record Ballot(

@@ -11,7 +11,8 @@ import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.FailoverAuthAck;
 import org.jspecify.annotations.Nullable;
 
-/// Answers vote requests: gathers the facts for [VoteRules], and saves a granted vote before it is sent.
+/// Answers vote requests: gathers the facts for [VoteRules], and saves a granted vote before it is
+/// sent.
 final class Voting {
     private final Core core;
     private final HeaderComposer headers;
@@ -73,10 +74,11 @@ final class Voting {
         }
     }
 
-    /// Settles our vote for a replacement of `sender` once `sender` itself says that it follows the node we voted for, under the
-    /// epoch of the vote or a later one. The vote has won then, and cannot win again: if `sender` claims slots later, it has won
-    /// another election. So we no longer withhold its lease or make its other replicas wait. Without this, a shard that is handed
-    /// back at once would stand still.
+    /// Settles our vote for a replacement of `sender` once `sender` itself says that it follows the
+    /// node we voted for, under the epoch of the vote or a later one. The vote has won then, and
+    /// cannot win again: if `sender` claims slots later, it has won another election. So we no
+    /// longer withhold its lease or make its other replicas wait. Without this, a shard that is
+    /// handed back at once would stand still.
     void settle(Node sender, BusHeader header) {
         NodeId votedFor = sender.votedFor;
         if (votedFor != null
@@ -87,8 +89,9 @@ final class Voting {
         }
     }
 
-    /// {@return the node that has the slots of `primary`'s shard, or null} A candidate that claims none of them has missed a failover.
-    /// If it won, it would leave its shard with stale keys and no slots.
+    /// {@return the node that has the slots of `primary`'s shard, or null} A candidate that claims
+    /// none of them has missed a failover. If it won, it would leave its shard with stale keys and
+    /// no slots.
     private @Nullable Node ownerInShardOf(Node primary) {
         Node head = primary.head();
         return core.table.claimedSlots(head).isEmpty() ? core.table.newPrimaryOf(head) : head;

@@ -94,7 +94,8 @@ final class WriteLease {
         }
     }
 
-    /// Ends the lease, after a freeze or after a vote for our replacement. Only answers to pings sent from now on count.
+    /// Ends the lease, after a freeze or after a vote for our replacement. Only answers to pings
+    /// sent from now on count.
     void restart() {
         countFromNow();
         lapse();
@@ -109,7 +110,8 @@ final class WriteLease {
         restart();
     }
 
-    /// {@return whether we must take a new configEpoch before we serve, because a silent replica may have been elected}
+    /// {@return whether we must take a new configEpoch before we serve, because a silent replica
+    /// may have been elected}
     boolean needsNewEpoch() {
         return newEpochDue;
     }
@@ -119,8 +121,8 @@ final class WriteLease {
         return !held && replica.lastPingMs < contactSinceMs;
     }
 
-    /// We have just become a primary, or taken a new configEpoch. Only answers to pings sent from now on count, because voters
-    /// get our new claims before these pings.
+    /// We have just become a primary, or taken a new configEpoch. Only answers to pings sent from
+    /// now on count, because voters get our new claims before these pings.
     void underNewEpoch() {
         countFromNow();
         epochServed = core.table.currentEpoch();
@@ -182,7 +184,8 @@ final class WriteLease {
         }
     }
 
-    /// Right after an election, the siblings and the old primary have not said yet that they follow us.
+    /// Right after an election, the siblings and the old primary have not said yet that they follow
+    /// us.
     private boolean isAlone() {
         Node myself = core.myself();
         return myself.isPrimary()
@@ -265,7 +268,8 @@ final class WriteLease {
         epochServed = core.table.currentEpoch();
     }
 
-    /// {@return how many voters that are Dunlin nodes have answered lately without saying that we have failed}
+    /// {@return how many voters that are Dunlin nodes have answered lately without saying that we
+    /// have failed}
     private int dunlinAnswers() {
         int count = 0;
         for (Node node : core.table.nodes()) {
@@ -278,8 +282,8 @@ final class WriteLease {
         return count;
     }
 
-    /// {@return whether all our replicas have answered since the majority has, and none has left. Only one of them can have been elected in
-    /// our place, and it would no longer be among them}
+    /// {@return whether all our replicas have answered since the majority has, and none has left.
+    /// Only one of them can have been elected in our place, and it would no longer be among them}
     private boolean replicasStillFollow() {
         for (Node replica : replicasAtLapse) {
             if (replica.primary != core.myself()) {

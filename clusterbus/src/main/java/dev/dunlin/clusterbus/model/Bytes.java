@@ -19,7 +19,8 @@ public final class Bytes implements Comparable<Bytes> {
         this.content = content;
     }
 
-    /// {@return the content of `bytes`, not copied: the caller must not change the array afterwards}
+    /// {@return the content of `bytes`, not copied: the caller must not change the array
+    /// afterwards}
     public static Bytes wrap(byte[] bytes) {
         return new Bytes(bytes);
     }

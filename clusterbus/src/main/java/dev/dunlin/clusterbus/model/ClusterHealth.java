@@ -16,13 +16,15 @@ public record ClusterHealth(
         OK,
         /// This node is a primary that has just started; it waits for news before it serves.
         STARTING,
-        /// This node is a primary that has restarted. It does not know yet that no replica has newer data, or it knows that one has.
+        /// This node is a primary that has restarted. It does not know yet that no replica has
+        /// newer data, or it knows that one has.
         RECOVERING,
         /// A slot is not bound, or bound to a failed node, and full coverage is required.
         NOT_COVERED,
         /// This node cannot reach a majority of the primaries with slots.
         MINORITY,
-        /// This node is a primary that has just regained contact with the majority; it waits for news before it serves.
+        /// This node is a primary that has just regained contact with the majority; it waits for
+        /// news before it serves.
         REJOINING
     }
 

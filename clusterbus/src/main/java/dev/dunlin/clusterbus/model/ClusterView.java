@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster as one node sees it at one instant: everything a data node needs to route commands and to answer CLUSTER queries.
+/// The cluster as one node sees it at one instant: everything a data node needs to route commands
+/// and to answer CLUSTER queries.
 ///
 /// Immutable; consecutive views share what did not change, so publishing one costs little.
 ///
@@ -66,8 +67,9 @@ public record ClusterView(
         return primary == null ? null : nodes.get(primary);
     }
 
-    /// {@return the replicas of this node} Each of them may be elected in its place, also one that has failed and returns. So each must
-    /// have the keys of a slot before this node takes that slot from another shard (ADR 35).
+    /// {@return the replicas of this node} Each of them may be elected in its place, also one that
+    /// has failed and returns. So each must have the keys of a slot before this node takes that
+    /// slot from another shard (ADR 35).
     public List<NodeView> myReplicas() {
         return nodes.values().stream().filter(node -> myself.equals(node.primary())).toList();
     }

@@ -6,8 +6,8 @@ import java.util.random.RandomGenerator;
 
 /// Says in which shard and under which configEpoch a replication history began (ADR 32).
 ///
-/// The stamp is part of the replication id. So it is in every dump file, append-only file and replica that has the data, whichever
-/// server wrote them.
+/// The stamp is part of the replication id. So it is in every dump file, append-only file and
+/// replica that has the data, whichever server wrote them.
 ///
 /// ```
 /// | random 16 | d01d11d5 | shard 6 | epoch 10 |     hexadecimal digits

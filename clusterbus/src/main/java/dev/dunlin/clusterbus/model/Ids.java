@@ -3,7 +3,8 @@ package dev.dunlin.clusterbus.model;
 
 import java.util.random.RandomGenerator;
 
-/// The format that node ids and shard ids share: forty characters out of `0-9a-z`. Those we generate are hexadecimal.
+/// The format that node ids and shard ids share: forty characters out of `0-9a-z`. Those we
+/// generate are hexadecimal.
 final class Ids {
     static final int BYTES = 40;
     private static final String HEX = "0123456789abcdef";

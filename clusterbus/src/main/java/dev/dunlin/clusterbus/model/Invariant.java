@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
-/// Conditions that must always hold; they are checked in production too. A broken invariant is a bug of ours, so it stops
-/// the node instead of being handled.
+/// Conditions that must always hold; they are checked in production too. A broken invariant is a
+/// bug of ours, so it stops the node instead of being handled.
 public final class Invariant {
     private Invariant() {}
 
@@ -13,7 +13,8 @@ public final class Invariant {
         }
     }
 
-    /// Same as [#check(boolean, String)], with the offending value, which is turned into text only on failure.
+    /// Same as [#check(boolean, String)], with the offending value, which is turned into text only
+    /// on failure.
     public static void check(boolean condition, String message, Object value) {
         if (!condition) {
             throw new Broken(message + ": " + value);

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// @param ip numeric address, empty when it is not known
 /// @param port client port; the TLS port in a cluster that speaks TLS on its bus
 /// @param busPort port of the cluster bus
-/// @param secondaryPort the other client port (TLS in a plaintext cluster, plaintext in a TLS cluster), 0 when there is none
+/// @param secondaryPort the other client port (TLS in a plaintext cluster, plaintext in a TLS
+///     cluster), 0 when there is none
 /// @param hostname announced name, null when there is none; never resolved by the bus
 public record NodeAddress(
         String ip, int port, int busPort, int secondaryPort, @Nullable String hostname) {
@@ -27,7 +28,8 @@ public record NodeAddress(
     /// Stands for an address that was lost.
     public static final NodeAddress NONE = new NodeAddress("", 0, 0, 0, null);
 
-    /// Throws `IllegalArgumentException` when a part is not valid; callers check outside input first.
+    /// Throws `IllegalArgumentException` when a part is not valid; callers check outside input
+    /// first.
     public NodeAddress {
         if (!validIp(ip)
                 || !validPort(port)
@@ -44,8 +46,8 @@ public record NodeAddress(
         return new NodeAddress(ip, port, busPort, 0, null);
     }
 
-    /// {@return whether `text` can stand in an address field. Besides numeric addresses that is any name without special
-    /// characters, because a node may announce one; empty text is valid too}
+    /// {@return whether `text` can stand in an address field. Besides numeric addresses that is any
+    /// name without special characters, because a node may announce one; empty text is valid too}
     public static boolean validIp(String text) {
         if (text.length() > IP_LENGTH_MAX) {
             return false;
@@ -63,7 +65,8 @@ public record NodeAddress(
         return port >= 0 && port <= 0xffff;
     }
 
-    /// {@return whether `text` may be announced as hostname: letters, digits, dots, hyphens, not empty}
+    /// {@return whether `text` may be announced as hostname: letters, digits, dots, hyphens, not
+    /// empty}
     public static boolean validHostname(String text) {
         if (text.isEmpty() || text.length() > HOSTNAME_LENGTH_MAX) {
             return false;
@@ -77,7 +80,8 @@ public record NodeAddress(
         return true;
     }
 
-    /// {@return whether `text` may be announced as the human-readable name of a node and kept in nodes.conf}
+    /// {@return whether `text` may be announced as the human-readable name of a node and kept in
+    /// nodes.conf}
     public static boolean validHumanNodename(String text) {
         if (text.isEmpty() || text.length() > HOSTNAME_LENGTH_MAX) {
             return false;
@@ -116,7 +120,8 @@ public record NodeAddress(
                 && secondaryPort == other.secondaryPort;
     }
 
-    /// {@return `ip:port@busPort` and, when there is one, `,hostname`, as `CLUSTER NODES` prints it}
+    /// {@return `ip:port@busPort` and, when there is one, `,hostname`, as `CLUSTER NODES` prints
+    /// it}
     @Override
     public String toString() {
         return ip + ":" + port + "@" + busPort + (hostname == null ? "" : "," + hostname);

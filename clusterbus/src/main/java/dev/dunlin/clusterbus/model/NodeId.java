@@ -8,13 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The id of a cluster member, which the node chooses once and keeps in nodes.conf.
 ///
-/// Forty characters out of `0-9a-z`, without a terminator on the wire. Ids are ordered bytewise; the rules for epoch collisions
-/// and election ties depend on that.
+/// Forty characters out of `0-9a-z`, without a terminator on the wire. Ids are ordered bytewise;
+/// the rules for epoch collisions and election ties depend on that.
 public record NodeId(String value) implements Comparable<NodeId> {
     /// Length of an id on the wire.
     public static final int BYTES = Ids.BYTES;
 
-    /// Throws `IllegalArgumentException` when `value` is not an id; use [#parse] for input from outside.
+    /// Throws `IllegalArgumentException` when `value` is not an id; use [#parse] for input from
+    /// outside.
     public NodeId {
         if (!Ids.valid(value)) {
             throw new IllegalArgumentException("not an id: " + value);
@@ -36,8 +37,8 @@ public record NodeId(String value) implements Comparable<NodeId> {
         return value.getBytes(ISO_8859_1);
     }
 
-    /// Written by hand because the method that a record generates is linked only at run time, and tables of 16384
-    /// slots are compared on every change.
+    /// Written by hand because the method that a record generates is linked only at run time, and
+    /// tables of 16384 slots are compared on every change.
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other || (other instanceof NodeId(String text) && value.equals(text));

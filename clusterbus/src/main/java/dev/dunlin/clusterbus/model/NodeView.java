@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param pongReceivedMs Unix time of the last PONG, 0 when there was none
 /// @param configEpoch for a replica, that of its primary
 /// @param slots owned by this node itself; empty for a replica
-/// @param offset last announced replication offset; for this node itself, the last one the host reported
+/// @param offset last announced replication offset; for this node itself, the last one the host
+///     reported
 /// @param failureReports how many primaries suspect it at present, not counting this node
 /// @param outboundSinceMs when our link to it was opened, 0 when there is none
 /// @param inboundSinceMs when its link to us was opened, 0 when there is none

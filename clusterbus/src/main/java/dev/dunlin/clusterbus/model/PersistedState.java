@@ -5,7 +5,8 @@ import java.util.List;
 
 /// Everything a node must not forget about the cluster: the content of nodes.conf.
 ///
-/// @param nodes one per known node except those in handshake, in no particular order; exactly one of them is this node
+/// @param nodes one per known node except those in handshake, in no particular order; exactly one
+///     of them is this node
 /// @param openSlots this node's migrating and importing marks, ascending by slot
 public record PersistedState(
         long currentEpoch,

@@ -13,7 +13,8 @@ public record ShardId(String value) implements Comparable<ShardId> {
     /// Length of an id on the wire.
     public static final int BYTES = Ids.BYTES;
 
-    /// Throws `IllegalArgumentException` when `value` is not an id; use [#parse] for input from outside.
+    /// Throws `IllegalArgumentException` when `value` is not an id; use [#parse] for input from
+    /// outside.
     public ShardId {
         if (!Ids.valid(value)) {
             throw new IllegalArgumentException("not an id: " + value);

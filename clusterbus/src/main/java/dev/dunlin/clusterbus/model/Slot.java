@@ -37,7 +37,8 @@ public final class Slot {
 
     /// {@return the slot of the key at `offset`, `length` bytes long}
     ///
-    /// Only the bytes between the first `{` and the first `}` after it count, unless there are none between them.
+    /// Only the bytes between the first `{` and the first `}` after it count, unless there are none
+    /// between them.
     public static int ofKey(byte[] bytes, int offset, int length) {
         int end = offset + length;
         int open = indexOf(bytes, (byte) '{', offset, end);
@@ -50,7 +51,8 @@ public final class Slot {
         return crc16(bytes, offset, length) & (COUNT - 1);
     }
 
-    /// {@return CRC16 XMODEM (polynomial 0x1021, start value 0, no reflection) of `length` bytes at `offset`}
+    /// {@return CRC16 XMODEM (polynomial 0x1021, start value 0, no reflection) of `length` bytes at
+    /// `offset`}
     public static int crc16(byte[] bytes, int offset, int length) {
         int crc = 0;
         for (int i = offset, end = offset + length; i < end; i++) {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// An immutable set of slots.
 ///
-/// The wire form is 2,048 bytes in which slot `s` is bit `s & 7`, counted from the least significant, of byte `s >> 3`.
-/// That is the little-endian form of the 256 longs kept here.
+/// The wire form is 2,048 bytes in which slot `s` is bit `s & 7`, counted from the least
+/// significant, of byte `s >> 3`. That is the little-endian form of the 256 longs kept here.
 public final class SlotSet {
     /// Length of the wire form.
     public static final int BYTES = Slot.COUNT / Byte.SIZE;
@@ -83,7 +83,8 @@ public final class SlotSet {
         return bytes;
     }
 
-    /// {@return word `index` of the set: slots `64 * index` to `64 * index + 63`, the lowest in the lowest bit}
+    /// {@return word `index` of the set: slots `64 * index` to `64 * index + 63`, the lowest in the
+    /// lowest bit}
     public long word(int index) {
         return words[index];
     }

@@ -3,9 +3,11 @@ package dev.dunlin.clusterbus.model;
 
 /// Until when a primary may serve, in the engine's time.
 ///
-/// @param validUntilMs first instant at which nothing may be served any more; [#ALWAYS] when the lease depends on no other primary
-/// @param confirmedSinceMs a majority has answered pings that were sent at this time or later; [#ALWAYS] when no answers are
-///     needed. A data loop that finds out that it was frozen waits until this is later than the end of the freeze
+/// @param validUntilMs first instant at which nothing may be served any more; [#ALWAYS] when the
+///     lease depends on no other primary
+/// @param confirmedSinceMs a majority has answered pings that were sent at this time or later;
+///     [#ALWAYS] when no answers are needed. A data loop that finds out that it was frozen waits
+///     until this is later than the end of the freeze
 public record WriteLeaseView(long validUntilMs, long confirmedSinceMs) {
     /// No limit.
     public static final long ALWAYS = Long.MAX_VALUE;

@@ -16,7 +16,8 @@ interface Disk {
     /// Creates or overwrites `file`.
     void write(Path file, byte[] content) throws IOException;
 
-    /// Changes the content of `file` with one write, which blanks what is left of the old content, and then cuts that off.
+    /// Changes the content of `file` with one write, which blanks what is left of the old content,
+    /// and then cuts that off.
     void overwrite(Path file, byte[] content) throws IOException;
 
     /// Forces content and length of `file` to the device.
@@ -25,7 +26,8 @@ interface Disk {
     /// Replaces `target` with `source` atomically.
     void rename(Path source, Path target) throws IOException;
 
-    /// Gives `file` a second name, `target`, and replaces what has that name. A later rename over `file` leaves `target` as it is.
+    /// Gives `file` a second name, `target`, and replaces what has that name. A later rename over
+    /// `file` leaves `target` as it is.
     void link(Path file, Path target) throws IOException;
 
     /// Forces the names in `directory` to the device.

@@ -15,9 +15,11 @@ import java.util.stream.Collectors;
 /// vars currentEpoch 6 lastVoteEpoch 5
 /// ```
 ///
-/// It is written in the form of Redis 7.2, which Valkey 8 reads too; files of Redis 7.0 are read as well.
+/// It is written in the form of Redis 7.2, which Valkey 8 reads too; files of Redis 7.0 are read as
+/// well.
 ///
-/// The file has the plain port in front and the other one in `tls-port`, whichever is the main one. Methods take `tls-cluster` as `tls`.
+/// The file has the plain port in front and the other one in `tls-port`, whichever is the main one.
+/// Methods take `tls-cluster` as `tls`.
 ///
 /// Thread: stateless.
 public final class NodesConf {

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 /// A short file that is not the synced one is overwritten with a single write: file systems make a
 /// rename over a file wait for its content, and each slot migration saves the file five times.
 ///
-/// The lock is on a separate file (`nodes.conf.lock`), because a lock on nodes.conf itself would be lost when that is replaced.
+/// The lock is on a separate file (`nodes.conf.lock`), because a lock on nodes.conf itself would be
+/// lost when that is replaced.
 ///
 /// Thread: one owner, which is the bus loop after the start. Calls wait for the disk.
 public final class NodesConfFile implements AutoCloseable {
@@ -52,7 +53,8 @@ public final class NodesConfFile implements AutoCloseable {
     private final FileChannel lockChannel;
     private final FileLock lock;
 
-    /// Whether the file is on the device as it is, so that it must be kept before an unsynced one replaces it.
+    /// Whether the file is on the device as it is, so that it must be kept before an unsynced one
+    /// replaces it.
     private boolean onDevice;
 
     /// Whether the file fits into a page, and a synced state is kept beside it.
@@ -170,7 +172,8 @@ public final class NodesConfFile implements AutoCloseable {
 
     /// Replaces the file. With `fsync`, returns only after content and name are on the device.
     ///
-    /// After an `IOException` the file holds either the old or the new state, complete; the caller cannot know which.
+    /// After an `IOException` the file holds either the old or the new state, complete; the caller
+    /// cannot know which.
     public void save(PersistedState state, boolean fsync) throws IOException {
         byte[] content = NodesConf.write(state, tls).getBytes(UTF_8);
         boolean isShort = content.length <= PAGE_BYTES;
@@ -195,7 +198,8 @@ public final class NodesConfFile implements AutoCloseable {
 
     /// Makes sure that there is a synced state beside the file.
     ///
-    /// @return false when that is not possible, as for a new node, or in a file system without links
+    /// @return false when that is not possible, as for a new node, or in a file system without
+    ///     links
     private boolean keepSynced() {
         if (!onDevice) {
             return Files.exists(synced);

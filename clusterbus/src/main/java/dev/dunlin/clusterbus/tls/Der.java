@@ -8,7 +8,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// One value of ASN.1 in its distinguished encoding: just enough to give the JDK a key in the form that it reads.
+/// One value of ASN.1 in its distinguished encoding: just enough to give the JDK a key in the form
+/// that it reads.
 ///
 /// All methods throw [IllegalArgumentException] for bytes that are not what they should be.
 final class Der {

@@ -18,8 +18,8 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Opens keys that have a passphrase. The JDK has all the ciphers, but it reads neither OpenSSL's traditional format nor
-/// PKCS#8 with Triple DES, which `openssl req` writes by default.
+/// Opens keys that have a passphrase. The JDK has all the ciphers, but it reads neither OpenSSL's
+/// traditional format nor PKCS#8 with Triple DES, which `openssl req` writes by default.
 final class EncryptedKeys {
     // Object identifiers, from RFC 8018.
     private static final String PBES2 = "2a864886f70d01050d";
@@ -91,7 +91,8 @@ final class EncryptedKeys {
         return decipher(scheme, key, encryption.at(1).content(), info.at(1).content());
     }
 
-    /// The key is a chain of MD5 digests of passphrase and salt, as OpenSSL's `EVP_BytesToKey` makes it.
+    /// The key is a chain of MD5 digests of passphrase and salt, as OpenSSL's `EVP_BytesToKey`
+    /// makes it.
     private static byte[] traditional(PemBlock block, String passphrase)
             throws GeneralSecurityException {
         Scheme scheme = scheme(each -> block.encryption().startsWith(each.name() + ","));

@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 
 /// What stands between `-----BEGIN label-----` and `-----END label-----` (RFC 7468).
 ///
-/// @param encryption the `DEK-Info` header of a key that is encrypted in OpenSSL's traditional way; else empty
+/// @param encryption the `DEK-Info` header of a key that is encrypted in OpenSSL's traditional way;
+///     else empty
 record PemBlock(String label, String encryption, String base64) {
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----");
     private static final String ENCRYPTION = "DEK-Info:";

@@ -12,7 +12,8 @@ import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.HexFormat;
 
-/// Reads private keys in the forms that OpenSSL writes: PKCS#8, PKCS#1 (RSA) and SEC 1 (EC), each with or without a passphrase.
+/// Reads private keys in the forms that OpenSSL writes: PKCS#8, PKCS#1 (RSA) and SEC 1 (EC), each
+/// with or without a passphrase.
 final class PrivateKeys {
     // Object identifiers.
     private static final String RSA = "2a864886f70d010101";

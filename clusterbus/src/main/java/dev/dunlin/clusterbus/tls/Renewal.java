@@ -6,8 +6,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Notices when files with certificates or secrets have changed. Files that cannot be used, for example because only one of two has been replaced so far,
-/// change nothing; each such problem is logged once.
+/// Notices when files with certificates or secrets have changed. Files that cannot be used, for
+/// example because only one of two has been replaced so far, change nothing; each such problem is
+/// logged once.
 ///
 /// Thread: one at a time, which may wait for the disk.
 ///

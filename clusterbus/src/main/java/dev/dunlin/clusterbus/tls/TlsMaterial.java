@@ -12,7 +12,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/// What [TlsFiles] held when they were read. Two of these are equal if nothing in the files has changed.
+/// What [TlsFiles] held when they were read. Two of these are equal if nothing in the files has
+/// changed.
 ///
 /// @param chain the own certificate first; empty for a client without a certificate
 /// @param key null exactly if `chain` is empty
@@ -67,7 +68,8 @@ public record TlsMaterial(
         }
     }
 
-    /// The store never leaves memory. One of type PKCS12 would spend 10,000 rounds of hashing on each key.
+    /// The store never leaves memory. One of type PKCS12 would spend 10,000 rounds of hashing on
+    /// each key.
     private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
         var store = KeyStore.getInstance("JKS");
         store.load(null, null);

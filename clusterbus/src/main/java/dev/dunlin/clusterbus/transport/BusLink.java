@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One TCP connection of the bus. States: outbound `CONNECTING -> OPEN -> CLOSED` or `CONNECTING -> CLOSED`; inbound
-/// `OPEN -> CLOSED`.
+/// One TCP connection of the bus. States: outbound `CONNECTING -> OPEN -> CLOSED` or `CONNECTING ->
+/// CLOSED`; inbound `OPEN -> CLOSED`.
 ///
 /// Thread: the bus loop.
 public final class BusLink {
@@ -36,7 +36,8 @@ public final class BusLink {
     /// Bytes of an incomplete frame that this link holds, as last reported to the context.
     private int partialBytes;
 
-    /// Whether the kernel gave up on reaching the peer, so that the end of the connection does not count as closed by the peer.
+    /// Whether the kernel gave up on reaching the peer, so that the end of the connection does not
+    /// count as closed by the peer.
     private boolean timedOut;
 
     BusLink(LinkContext context, boolean inbound) {
@@ -91,8 +92,8 @@ public final class BusLink {
         return buffer == null ? 0 : buffer.totalPendingWriteBytes();
     }
 
-    /// Sends one frame and takes ownership of it. If the link is not open, the frame is dropped; if the send
-    /// buffer is full, the link is closed.
+    /// Sends one frame and takes ownership of it. If the link is not open, the frame is dropped; if
+    /// the send buffer is full, the link is closed.
     @SuppressWarnings("FutureReturnValueIgnored") // A void promise reports to the pipeline.
     public void send(ByteBuf frame) {
         if (state != State.OPEN) {
@@ -200,7 +201,8 @@ public final class BusLink {
         fail(!timedOut);
     }
 
-    /// Transports throw different exceptions for the same condition, but all of them repeat the kernel's message.
+    /// Transports throw different exceptions for the same condition, but all of them repeat the
+    /// kernel's message.
     private static boolean says(Throwable cause, String words) {
         String message = cause.getMessage();
         return message != null && message.toLowerCase(Locale.ROOT).contains(words);

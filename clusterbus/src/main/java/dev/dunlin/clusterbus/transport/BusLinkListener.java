@@ -5,8 +5,9 @@ import dev.dunlin.clusterbus.wire.BusMessage;
 
 /// Is told what happens to one [BusLink], on the bus loop. Must not throw.
 ///
-/// Order: an outbound link starts with exactly one of `onConnected` and `onConnectFailed`; then messages in the order they
-/// were sent; `onClosed` at most once, last, and only if the link was open and was not closed by [BusLink#close].
+/// Order: an outbound link starts with exactly one of `onConnected` and `onConnectFailed`; then
+/// messages in the order they were sent; `onClosed` at most once, last, and only if the link was
+/// open and was not closed by [BusLink#close].
 public interface BusLinkListener {
     /// An outbound link is open.
     void onConnected();
@@ -20,6 +21,7 @@ public interface BusLinkListener {
 
     /// The link ended, and not by [BusLink#close].
     ///
-    /// @param byPeer whether the other end closed or reset it, as opposed to a timeout, garbage or a limit of ours
+    /// @param byPeer whether the other end closed or reset it, as opposed to a timeout, garbage or
+    ///     a limit of ours
     void onClosed(boolean byPeer);
 }

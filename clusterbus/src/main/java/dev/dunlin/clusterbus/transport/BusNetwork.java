@@ -11,7 +11,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// Opens links to other nodes and, through [BusServer], accepts theirs. All of them run on one event loop.
+/// Opens links to other nodes and, through [BusServer], accepts theirs. All of them run on one
+/// event loop.
 ///
 /// Thread: the bus loop.
 public final class BusNetwork {

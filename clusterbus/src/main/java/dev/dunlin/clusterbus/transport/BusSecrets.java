@@ -15,7 +15,8 @@ import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The secrets of `cluster-bus-secret-file`. Two nodes trust each other if they have one in common, so a secret can be replaced one node at a time.
+/// The secrets of `cluster-bus-secret-file`. Two nodes trust each other if they have one in common,
+/// so a secret can be replaced one node at a time.
 public record BusSecrets(List<String> all) {
 
     private static final int COUNT_MAX = 4;
@@ -42,7 +43,8 @@ public record BusSecrets(List<String> all) {
         return new BusSecrets(lines);
     }
 
-    /// {@return a signature of `challenge` with each secret, followed by zeros up to [#PROOF_BYTES]}
+    /// {@return a signature of `challenge` with each secret, followed by zeros up to
+    /// [#PROOF_BYTES]}
     byte[] prove(byte[] challenge) {
         var proof = ByteBuffer.allocate(PROOF_BYTES);
         all.forEach(secret -> proof.put(sign(secret, challenge)));

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /// Listens on the bus port. Connections beyond the limit are closed at once.
 ///
-/// Thread: [#open] and [#close] wait for the bus loop, so any other thread may call them. Links are created on the bus loop.
+/// Thread: [#open] and [#close] wait for the bus loop, so any other thread may call them. Links are
+/// created on the bus loop.
 public final class BusServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BusServer.class);
     private static final int BACKLOG = 511;
@@ -32,7 +33,8 @@ public final class BusServer implements AutoCloseable {
 
     private BusServer() {}
 
-    /// Listens on all of `addresses`; throws `IOException` when one cannot be bound, and then listens on none.
+    /// Listens on all of `addresses`; throws `IOException` when one cannot be bound, and then
+    /// listens on none.
     public static BusServer open(
             BusNetwork network, List<InetSocketAddress> addresses, Acceptor acceptor)
             throws IOException {

@@ -12,7 +12,8 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import jdk.net.ExtendedSocketOptions;
 
-/// Which of Netty's transports carries the bus. The parts must belong to the same transport; the node passes the one that it runs on.
+/// Which of Netty's transports carries the bus. The parts must belong to the same transport; the
+/// node passes the one that it runs on.
 ///
 /// @param keepAlive the transport's names for the kernel's keep-alive timers
 public record BusTransport(

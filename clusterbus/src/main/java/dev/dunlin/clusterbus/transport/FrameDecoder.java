@@ -8,7 +8,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 
-/// Splits the byte stream of a link into frames and passes them on decoded. Once the link is closed, the rest is discarded.
+/// Splits the byte stream of a link into frames and passes them on decoded. Once the link is
+/// closed, the rest is discarded.
 final class FrameDecoder extends ByteToMessageDecoder {
     private final BusLink link;
 

@@ -42,7 +42,8 @@ final class LinkContext {
         return inboundLinks;
     }
 
-    /// Accounts for a link that holds `change` bytes more (or fewer) of an incomplete frame than before.
+    /// Accounts for a link that holds `change` bytes more (or fewer) of an incomplete frame than
+    /// before.
     ///
     /// {@return whether all links together are within the limit}
     boolean holdPartial(long change) {

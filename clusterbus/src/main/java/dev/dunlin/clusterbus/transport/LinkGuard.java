@@ -10,7 +10,8 @@ public interface LinkGuard {
     /// Lets everybody in.
     LinkGuard NONE = (channel, inbound) -> {};
 
-    /// Adds handlers to the empty pipeline of a new link. They must let no frame pass in either direction before they trust the peer.
+    /// Adds handlers to the empty pipeline of a new link. They must let no frame pass in either
+    /// direction before they trust the peer.
     ///
     /// @param inbound whether the peer has opened the connection
     void protect(Channel channel, boolean inbound);

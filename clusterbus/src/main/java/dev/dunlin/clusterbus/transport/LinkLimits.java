@@ -3,12 +3,14 @@ package dev.dunlin.clusterbus.transport;
 
 /// How much the links of a bus may hold.
 ///
-/// @param sendBufferBytes bytes waiting in one link's send buffer (`cluster-link-sendbuf-limit`). When there are more, the next
-///     message is dropped and the link closed
+/// @param sendBufferBytes bytes waiting in one link's send buffer (`cluster-link-sendbuf-limit`).
+///     When there are more, the next message is dropped and the link closed
 /// @param inboundLinks connections that others opened; further ones are closed at once
-/// @param partialFrameBytes bytes of incomplete frames over all links together; the link that exceeds it is closed
+/// @param partialFrameBytes bytes of incomplete frames over all links together; the link that
+///     exceeds it is closed
 public record LinkLimits(long sendBufferBytes, int inboundLinks, long partialFrameBytes) {
-    /// By default Redis has no limit for the send buffer. We always have one, with room for two published messages of the greatest length.
+    /// By default Redis has no limit for the send buffer. We always have one, with room for two
+    /// published messages of the greatest length.
     public static final long SEND_BUFFER_BYTES_DEFAULT = 128L * 1024 * 1024;
 
     private static final int INBOUND_LINKS_DEFAULT = 8192;
@@ -20,7 +22,8 @@ public record LinkLimits(long sendBufferBytes, int inboundLinks, long partialFra
                 SEND_BUFFER_BYTES_DEFAULT, INBOUND_LINKS_DEFAULT, PARTIAL_FRAME_BYTES_DEFAULT);
     }
 
-    /// {@return these limits with `bytes` per send buffer; 0 stands for the default, as in redis.conf}
+    /// {@return these limits with `bytes` per send buffer; 0 stands for the default, as in
+    /// redis.conf}
     public LinkLimits withSendBufferBytes(long bytes) {
         return new LinkLimits(
                 bytes == 0 ? SEND_BUFFER_BYTES_DEFAULT : bytes, inboundLinks, partialFrameBytes);

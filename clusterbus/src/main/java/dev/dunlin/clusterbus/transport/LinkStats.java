@@ -54,12 +54,14 @@ public final class LinkStats {
         return adder;
     }
 
-    /// {@return how many gossip sections and extensions were left out of messages that were good otherwise}
+    /// {@return how many gossip sections and extensions were left out of messages that were good
+    /// otherwise}
     public long ignoredParts() {
         return ignoredParts.sum();
     }
 
-    /// {@return how many links were closed for a full send buffer (`total_cluster_links_buffer_limit_exceeded`)}
+    /// {@return how many links were closed for a full send buffer
+    /// (`total_cluster_links_buffer_limit_exceeded`)}
     public long sendBufferExceeded() {
         return sendBufferExceeded.sum();
     }

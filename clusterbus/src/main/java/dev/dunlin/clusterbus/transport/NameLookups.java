@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /// Looks names up on separate threads, because a resolver can take any amount of time.
 ///
-/// A few look-ups run at a time and a few more wait. A look-up that finds the queue full, or gets no reply in time, yields no
-/// address. A thread that hangs in the resolver is not replaced, so there are never more than [#THREADS_MAX].
+/// A few look-ups run at a time and a few more wait. A look-up that finds the queue full, or gets
+/// no reply in time, yields no address. A thread that hangs in the resolver is not replaced, so
+/// there are never more than [#THREADS_MAX].
 ///
 /// Thread: the bus loop calls [#lookUp] and gets the answers.
 public final class NameLookups implements AutoCloseable {
@@ -29,7 +30,8 @@ public final class NameLookups implements AutoCloseable {
     private static final int WAITING_MAX = 64;
     private static final long IDLE_SECONDS = 30;
 
-    /// Leaves time for an answer from the resolver's second server, which it asks after five seconds.
+    /// Leaves time for an answer from the resolver's second server, which it asks after five
+    /// seconds.
     private static final long TIMEOUT_MS = 8_000;
 
     /// Where addresses come from; may block.
@@ -67,7 +69,8 @@ public final class NameLookups implements AutoCloseable {
         return SystemNames::lookUp;
     }
 
-    /// Calls `answer` on the loop, once, with the numeric addresses of `name`; the list is empty when the name is unknown or time is up.
+    /// Calls `answer` on the loop, once, with the numeric addresses of `name`; the list is empty
+    /// when the name is unknown or time is up.
     public void lookUp(String name, Consumer<List<String>> answer) {
         var answered = new AtomicBoolean();
         Consumer<List<String>> once =
@@ -120,7 +123,8 @@ public final class NameLookups implements AutoCloseable {
         }
     }
 
-    /// Drops the look-ups that are waiting. A thread that is in the resolver ends when the resolver returns.
+    /// Drops the look-ups that are waiting. A thread that is in the resolver ends when the resolver
+    /// returns.
     @Override
     public void close() {
         threads.shutdownNow();

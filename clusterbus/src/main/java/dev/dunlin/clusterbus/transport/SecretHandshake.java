@@ -15,7 +15,8 @@ import java.nio.channels.ClosedChannelException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 
-/// Both ends of a new link prove that they know a secret, without sending it. Then this handler leaves the pipeline.
+/// Both ends of a new link prove that they know a secret, without sending it. Then this handler
+/// leaves the pipeline.
 ///
 /// ```
 /// caller                            listener

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The machine's own resolver, without the cache that the JVM puts in front of it.
 ///
-/// The JVM caches an address for 30 seconds and a failure for ten (`networkaddress.cache.ttl`), and reads that setting only once
-/// per process. When a node has just moved, a look-up would keep returning its old address. The JVM passes its built-in resolver
-/// to a registered provider. This class is registered as one to get hold of that resolver, and returns it unchanged, so all other
+/// The JVM caches an address for 30 seconds and a failure for ten (`networkaddress.cache.ttl`), and
+/// reads that setting only once per process. When a node has just moved, a look-up would keep
+/// returning its old address. The JVM passes its built-in resolver to a registered provider. This
+/// class is registered as one to get hold of that resolver, and returns it unchanged, so all other
 /// look-ups in the process work as before.
 ///
 /// Thread: any.
@@ -21,8 +22,8 @@ public final class SystemNames extends InetAddressResolverProvider {
     private static final LookupPolicy ALL =
             LookupPolicy.of(LookupPolicy.IPV4 | LookupPolicy.IPV6 | LookupPolicy.IPV4_FIRST);
 
-    /// Static because the JVM has only one resolver. Null until the first name is looked up, and for good when the JVM was given
-    /// another provider or a hosts file.
+    /// Static because the JVM has only one resolver. Null until the first name is looked up, and
+    /// for good when the JVM was given another provider or a hosts file.
     private static volatile @Nullable InetAddressResolver builtin;
 
     /// {@return the addresses of `name` now; waits for as long as the machine's resolver does}

@@ -29,8 +29,8 @@ import java.util.List;
 
 /// Encodes and decodes messages as Redis 7.0 and Valkey 8 do on the cluster bus.
 ///
-/// Bytes from a peer are never trusted: no length is used for an allocation before it was checked against the bytes at hand, and
-/// any error ends in a [DecodeFailure], never in an exception.
+/// Bytes from a peer are never trusted: no length is used for an allocation before it was checked
+/// against the bytes at hand, and any error ends in a [DecodeFailure], never in an exception.
 ///
 /// Thread: stateless.
 public final class BusCodec {
@@ -91,7 +91,8 @@ public final class BusCodec {
         return type == MessageType.PUBLISH.code() || type == MessageType.PUBLISHSHARD.code();
     }
 
-    /// Decodes one whole frame, from the reader index of `frame` to its end, as [#nextFrame] announced it.
+    /// Decodes one whole frame, from the reader index of `frame` to its end, as [#nextFrame]
+    /// announced it.
     ///
     /// The reader index stays where it is; the result holds no reference to the buffer.
     public static Decoded decode(ByteBuf frame) {
@@ -227,7 +228,8 @@ public final class BusCodec {
 
     /// Appends `message` as one frame to `out`.
     ///
-    /// Throws `IllegalArgumentException` for a [LightPublish] or [Publish] that exceeds [#PUBLISH_MESSAGE_BYTES_MAX].
+    /// Throws `IllegalArgumentException` for a [LightPublish] or [Publish] that exceeds
+    /// [#PUBLISH_MESSAGE_BYTES_MAX].
     public static void encode(BusMessage message, ByteBuf out) {
         int start = out.writerIndex();
         switch (message) {

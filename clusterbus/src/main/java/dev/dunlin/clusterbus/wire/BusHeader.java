@@ -6,13 +6,16 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 import org.jspecify.annotations.Nullable;
 
-/// What every message but a light one says about its sender. A replica sends the `slots` and the `configEpoch` of its primary.
+/// What every message but a light one says about its sender. A replica sends the `slots` and the
+/// `configEpoch` of its primary.
 ///
 /// @param currentEpoch the sender's logical clock, never negative
 /// @param configEpoch the epoch under which `slots` were claimed, never negative
-/// @param offset replication offset: produced by a primary, processed by a replica, 0 if it never synced
+/// @param offset replication offset: produced by a primary, processed by a replica, 0 if it never
+///     synced
 /// @param slots claimed slots; of the sender's primary when it is a replica
-/// @param primary the sender's primary; null means that the sender is a primary, whatever its flags say
+/// @param primary the sender's primary; null means that the sender is a primary, whatever its flags
+///     say
 /// @param ip announced address, empty when the receiver should use the one the connection came from
 /// @param port client port
 /// @param secondaryPort the other client port, 0 when there is none

@@ -22,7 +22,7 @@ public sealed interface BusMessage permits BusMessage.Headed, BusMessage.Light {
         Gossip gossip();
     }
 
-    /// A message with the light header, which names no sender: it belongs to the node its link is bound to, and a link that
-    /// is not bound must be closed.
+    /// A message with the light header, which names no sender: it belongs to the node its link is
+    /// bound to, and a link that is not bound must be closed.
     sealed interface Light extends BusMessage permits LightPublish {}
 }

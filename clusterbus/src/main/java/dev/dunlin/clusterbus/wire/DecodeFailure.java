@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.wire;
 
-/// Why bytes from a peer are not a message. Each reason is counted separately, so that an operator can tell noise from a bug.
+/// Why bytes from a peer are not a message. Each reason is counted separately, so that an operator
+/// can tell noise from a bug.
 public enum DecodeFailure {
     /// The first four bytes are not `RCmb`: the peer does not speak the bus protocol.
     BAD_SIGNATURE(true),
@@ -39,7 +40,8 @@ public enum DecodeFailure {
         this.closesLink = closesLink;
     }
 
-    /// {@return whether the stream cannot be trusted any more; otherwise only this message is skipped}
+    /// {@return whether the stream cannot be trusted any more; otherwise only this message is
+    /// skipped}
     public boolean closesLink() {
         return closesLink;
     }

@@ -5,8 +5,8 @@ package dev.dunlin.clusterbus.wire;
 public sealed interface Decoded {
     /// A message.
     ///
-    /// @param ignoredParts how many parts were left out as malformed while the rest is good: a gossip section with a bad
-    ///     entry, an extension with a bad text
+    /// @param ignoredParts how many parts were left out as malformed while the rest is good: a
+    ///     gossip section with a bad entry, an extension with a bad text
     record Received(BusMessage message, int ignoredParts) implements Decoded {}
 
     /// The frame does not hold a valid message.

@@ -21,7 +21,8 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Ping extensions: `| length 4 | type 2 | zero 2 | payload, zero padded to 8 |`, where the length counts all of it.
+/// Ping extensions: `| length 4 | type 2 | zero 2 | payload, zero padded to 8 |`, where the length
+/// counts all of it.
 final class ExtensionCodec {
     private static final int HOSTNAME = 0;
     private static final int HUMAN_NODENAME = 1;
@@ -77,8 +78,8 @@ final class ExtensionCodec {
         out.writeByte(0);
     }
 
-    /// Reads `count` extensions that must fill the bytes from `start` to `end` exactly.
-    /// {@return how many extensions of a known type were left out because their content is not valid}
+    /// Reads `count` extensions that must fill the bytes from `start` to `end` exactly. {@return
+    /// how many extensions of a known type were left out because their content is not valid}
     static int read(ByteBuf frame, int start, int end, int count, List<PingExtension> extensions)
             throws Malformed {
         int at = start;

@@ -9,7 +9,8 @@ import dev.dunlin.clusterbus.model.SlotSet;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/// Reading and writing of single fields at absolute indexes; the caller has checked that the bytes are there.
+/// Reading and writing of single fields at absolute indexes; the caller has checked that the bytes
+/// are there.
 final class Fields {
     private static final byte[] ZEROS = new byte[FrameLayout.ID_BYTES];
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.wire;
 
-/// Where each field is in a frame. Integers are big-endian and unsigned; offsets count from the first byte of the part.
+/// Where each field is in a frame. Integers are big-endian and unsigned; offsets count from the
+/// first byte of the part.
 ///
 /// ```
 /// 0          2256                 2256 + 104 * count

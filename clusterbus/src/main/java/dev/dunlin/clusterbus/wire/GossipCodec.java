@@ -32,8 +32,8 @@ final class GossipCodec {
         out.writeShort(0);
     }
 
-    /// Reads `count` entries, all or none: a bad entry shows that the sender's table is corrupt, and accepting the others would
-    /// spread the damage. Valkey 8 does the same.
+    /// Reads `count` entries, all or none: a bad entry shows that the sender's table is corrupt,
+    /// and accepting the others would spread the damage. Valkey 8 does the same.
     static List<GossipEntry> read(ByteBuf frame, int start, int count) throws Malformed {
         var entries = new ArrayList<GossipEntry>(count);
         for (int i = 0; i < count; i++) {

@@ -6,13 +6,15 @@ public record MessageFlags(int bits) {
     /// The sending primary has paused writes for a manual failover; its offset stands still.
     public static final int PAUSED = 1;
 
-    /// In a vote request: vote even though the primary is up. In a FAIL message of a primary about itself: the receiver is to replace it.
+    /// In a vote request: vote even though the primary is up. In a FAIL message of a primary about
+    /// itself: the receiver is to replace it.
     public static final int FORCE_ACK = 1 << 1;
 
     /// The sender understands extensions, and may have attached some.
     public static final int EXT_DATA = 1 << 2;
 
-    /// The sender is a primary that has restarted and does not serve yet. Only Dunlin sets this bit.
+    /// The sender is a primary that has restarted and does not serve yet. Only Dunlin sets this
+    /// bit.
     public static final int RECOVERING = 1 << 6;
 
     /// The sender's lease is the short one. Only Dunlin sets this bit; other servers ignore it.

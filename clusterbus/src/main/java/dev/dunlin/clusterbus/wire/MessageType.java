@@ -3,7 +3,8 @@ package dev.dunlin.clusterbus.wire;
 
 import org.jspecify.annotations.Nullable;
 
-/// The types of bus message that the protocol defines, with their number on the wire and their name in `CLUSTER INFO`.
+/// The types of bus message that the protocol defines, with their number on the wire and their name
+/// in `CLUSTER INFO`.
 public enum MessageType {
     PING("ping"),
     PONG("pong"),
@@ -31,7 +32,8 @@ public enum MessageType {
         return ordinal();
     }
 
-    /// {@return the part of the field name in `CLUSTER INFO`, as in `cluster_stats_messages_auth-req_sent`}
+    /// {@return the part of the field name in `CLUSTER INFO`, as in
+    /// `cluster_stats_messages_auth-req_sent`}
     public String statsName() {
         return statsName;
     }

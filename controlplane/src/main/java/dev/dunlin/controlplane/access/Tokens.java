@@ -53,7 +53,8 @@ public final class Tokens {
         }
     }
 
-    /// {@return the token that a client sends: the only word of `lines`, or the first token if they are a token file}
+    /// {@return the token that a client sends: the only word of `lines`, or the first token if they
+    /// are a token file}
     ///
     /// Throws `IllegalArgumentException` when they are neither.
     public static String toSend(List<String> lines) {

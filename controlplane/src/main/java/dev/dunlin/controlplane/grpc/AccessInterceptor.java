@@ -24,7 +24,8 @@ import java.net.SocketAddress;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Lets a call through only if its caller has the role for it. That is decided from the headers, before the request is read.
+/// Lets a call through only if its caller has the role for it. That is decided from the headers,
+/// before the request is read.
 ///
 /// Thread: any.
 public final class AccessInterceptor implements ServerInterceptor {

@@ -12,7 +12,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /// A server stream that never queues: it sends only when the reader has taken the message before.
 ///
-/// The producer calls [#awaitReady] first and makes the message only then, so that a slow reader gets the latest state and costs no memory.
+/// The producer calls [#awaitReady] first and makes the message only then, so that a slow reader
+/// gets the latest state and costs no memory.
 ///
 /// Thread: the call's own virtual thread sends; gRPC's threads signal.
 final class LatestStream<T> {

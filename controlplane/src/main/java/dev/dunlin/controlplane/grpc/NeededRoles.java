@@ -10,7 +10,8 @@ final class NeededRoles {
 
     private NeededRoles() {}
 
-    /// Throws `IllegalStateException` for a method that has no role, so that a control plane with such a method does not start.
+    /// Throws `IllegalStateException` for a method that has no role, so that a control plane with
+    /// such a method does not start.
     static Role toCall(String fullMethodName) {
         return switch (fullMethodName) {
             case "grpc.health.v1.Health/Check", "grpc.health.v1.Health/Watch" -> Role.NONE;

@@ -86,7 +86,8 @@ final class ProtoMapper {
         return open.build().count();
     }
 
-    /// {@return primaries in order of their slots, each followed by its replicas, then all other nodes}
+    /// {@return primaries in order of their slots, each followed by its replicas, then all other
+    /// nodes}
     static List<Node> nodes(ClusterSnapshot snapshot) {
         Topology topology = snapshot.topology();
         var nodes = new ArrayList<Node>();
@@ -169,7 +170,8 @@ final class ProtoMapper {
         }
     }
 
-    /// Reads a line such as `db0:keys=12,expires=0,avg_ttl=0`, which is missing while there are no keys.
+    /// Reads a line such as `db0:keys=12,expires=0,avg_ttl=0`, which is missing while there are no
+    /// keys.
     private static long keys(ClusterSnapshot.Report.Answered report) {
         String line = report.info().getOrDefault("db0", "keys=0,");
         int end = line.indexOf(',');

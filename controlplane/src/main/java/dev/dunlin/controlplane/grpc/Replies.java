@@ -12,7 +12,8 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Answers and refuses calls. A refusal is a canonical gRPC status, with an [ErrorDetail] in a trailer.
+/// Answers and refuses calls. A refusal is a canonical gRPC status, with an [ErrorDetail] in a
+/// trailer.
 final class Replies {
     private static final Logger LOG = LoggerFactory.getLogger(Replies.class);
 

@@ -23,7 +23,8 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
     /// How often a watch checks whether its reader is still there.
     private static final long WATCH_POLL_MS = 1_000;
 
-    /// The state is sent again after this time even if nothing has changed, so that readers can tell that it goes on.
+    /// The state is sent again after this time even if nothing has changed, so that readers can
+    /// tell that it goes on.
     private static final long WATCH_REPEAT_NS = 10_000_000_000L;
 
     /// The pause between two messages, so that there are never more than a person can read.

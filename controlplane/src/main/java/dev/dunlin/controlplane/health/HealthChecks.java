@@ -285,7 +285,8 @@ public final class HealthChecks {
         return node.isUsable() && absence(node) == null;
     }
 
-    /// {@return a former primary that is down. Restarted, it follows the replica that took over from it}
+    /// {@return a former primary that is down. Restarted, it follows the replica that took over
+    /// from it}
     private Optional<ClusterNode> down() {
         return topology.nodes().stream()
                 .filter(node -> node.isPrimary() && node.slots().isEmpty() && !isUp(node))

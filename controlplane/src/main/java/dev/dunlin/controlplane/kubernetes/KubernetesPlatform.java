@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 public final class KubernetesPlatform implements Platform {
     private static final String REVISION = "controller-revision-hash";
 
-    /// The annotation by which the chart says, on each StatefulSet, who restarts its pods. With [#ORDERED] the control plane does.
+    /// The annotation by which the chart says, on each StatefulSet, who restarts its pods. With
+    /// [#ORDERED] the control plane does.
     private static final String STRATEGY = "dunlin.io/update-strategy";
 
     private static final String ORDERED = "Ordered";
@@ -54,10 +55,12 @@ public final class KubernetesPlatform implements Platform {
     private final Volumes volumes;
     private final LongSupplier clockNs;
 
-    /// When the pods of the shard that is being dropped were first seen to be gone, null before that.
+    /// When the pods of the shard that is being dropped were first seen to be gone, null before
+    /// that.
     private @Nullable Long emptySinceNs;
 
-    /// Uses `client` for the release whose objects have names that begin with `name`. Closing this closes the client.
+    /// Uses `client` for the release whose objects have names that begin with `name`. Closing this
+    /// closes the client.
     ///
     /// @param clockNs a monotonic clock, in nanoseconds
     KubernetesPlatform(
@@ -162,7 +165,8 @@ public final class KubernetesPlatform implements Platform {
         return false;
     }
 
-    /// {@return the last shard that the layout does not have. Shards are numbered without gaps, and are removed from the end}
+    /// {@return the last shard that the layout does not have. Shards are numbered without gaps, and
+    /// are removed from the end}
     private Optional<Surplus> surplus(Layout layout) throws IOException {
         int last = -1;
         for (int shard = layout.shards().size(); statefulSet(shard) != null; shard++) {
@@ -178,8 +182,8 @@ public final class KubernetesPlatform implements Platform {
         call(() -> client.pods().inNamespace(namespace).withName(ShardNames.pod(place)).delete());
     }
 
-    /// Ends the pods first, and deletes the rest only some time later. Until then the shard still counts as
-    /// surplus, so this is called again.
+    /// Ends the pods first, and deletes the rest only some time later. Until then the shard still
+    /// counts as surplus, so this is called again.
     @Override
     public void drop(Surplus surplus) throws IOException {
         StatefulSet set = statefulSet(surplus.shard());
@@ -212,8 +216,8 @@ public final class KubernetesPlatform implements Platform {
         return nowNs - emptySinceNs >= REFUSING_NS;
     }
 
-    /// First makes the StatefulSet the owner of all other objects of the shard. Deleting it then deletes them too,
-    /// whatever happens to the control plane.
+    /// First makes the StatefulSet the owner of all other objects of the shard. Deleting it then
+    /// deletes them too, whatever happens to the control plane.
     private void delete(StatefulSet set, int number) throws IOException {
         OwnerReference owner =
                 new OwnerReferenceBuilder()

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// How the chart names what belongs to a shard: `NAME-shard-3` for the shard, `NAME-shard-3-0` for its first pod and for the
-/// Service that gives this pod its address.
+/// How the chart names what belongs to a shard: `NAME-shard-3` for the shard, `NAME-shard-3-0` for
+/// its first pod and for the Service that gives this pod its address.
 ///
 /// @param name the name that all objects of the release begin with
 record ShardNames(String name) {

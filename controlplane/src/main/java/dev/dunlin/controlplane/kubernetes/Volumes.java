@@ -10,8 +10,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Grows the volumes of pods to the size that the chart asks for. Kubernetes does not do that itself: the volume claim template
-/// of a StatefulSet applies only to new pods, and cannot be changed at all.
+/// Grows the volumes of pods to the size that the chart asks for. Kubernetes does not do that
+/// itself: the volume claim template of a StatefulSet applies only to new pods, and cannot be
+/// changed at all.
 ///
 /// Thread: that of the reconciler.
 final class Volumes {
@@ -20,8 +21,8 @@ final class Volumes {
     private final KubernetesClient client;
     private final String namespace;
 
-    /// For each StatefulSet the size and number of volumes that were last dealt with, so that its claims are
-    /// checked only once for each change.
+    /// For each StatefulSet the size and number of volumes that were last dealt with, so that its
+    /// claims are checked only once for each change.
     private final Map<String, String> grown = new HashMap<>();
 
     Volumes(KubernetesClient client, String namespace) {
@@ -29,7 +30,8 @@ final class Volumes {
         this.namespace = namespace;
     }
 
-    /// {@return why the volumes cannot grow, reported once for each size; empty when nothing is wrong}
+    /// {@return why the volumes cannot grow, reported once for each size; empty when nothing is
+    /// wrong}
     Optional<String> grow(StatefulSet set) {
         String name = set.getMetadata().getName();
         String wanted = KubernetesPlatform.annotation(set, SIZE);

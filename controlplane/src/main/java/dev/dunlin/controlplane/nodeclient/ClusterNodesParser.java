@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the reply of `CLUSTER NODES`.
 ///
-/// Unknown flags and unknown extra fields of the address are ignored, because newer nodes may add some. Any other error makes the
-/// whole reply invalid, because half a view is worse than none.
+/// Unknown flags and unknown extra fields of the address are ignored, because newer nodes may add
+/// some. Any other error makes the whole reply invalid, because half a view is worse than none.
 public final class ClusterNodesParser {
     private static final int FIELDS = 8;
     private static final int NODES_MAX = 20_000;

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 
 /// Asks every node and joins their answers into one view.
 ///
-/// Ownership is decided as the nodes decide it: the claim with the greater config epoch wins. What a node says about itself
-/// counts for its role and its open slots.
+/// Ownership is decided as the nodes decide it: the claim with the greater config epoch wins. What
+/// a node says about itself counts for its role and its open slots.
 public final class ClusterReader {
     private final NodeClient client;
     private final Round round;
@@ -35,10 +35,11 @@ public final class ClusterReader {
         this.round = new Round(threads);
     }
 
-    /// {@return the cluster that the first of `seeds` to answer belongs to; all its members are asked}
+    /// {@return the cluster that the first of `seeds` to answer belongs to; all its members are
+    /// asked}
     ///
-    /// A seed that knows no other node is used only if no other seed knows more: it may have been removed from the cluster.
-    /// Throws [NodeException] when no seed answers.
+    /// A seed that knows no other node is used only if no other seed knows more: it may have been
+    /// removed from the cluster. Throws [NodeException] when no seed answers.
     public ClusterSnapshot read(Collection<HostPort> seeds) throws NodeException {
         NodeException last = null;
         ClusterSnapshot alone = null;
@@ -145,8 +146,8 @@ public final class ClusterReader {
         return new Topology(nodes);
     }
 
-    /// {@return the slots of each owner. The claim with the greatest epoch wins, and among equal epochs the smallest id, so that
-    /// the result does not depend on the order of the views}
+    /// {@return the slots of each owner. The claim with the greatest epoch wins, and among equal
+    /// epochs the smallest id, so that the result does not depend on the order of the views}
     private static Map<NodeId, SlotSet> owners(List<List<ClusterNode>> views) {
         var claims = new TreeMap<Long, Map<NodeId, SlotSet>>();
         for (var view : views) {

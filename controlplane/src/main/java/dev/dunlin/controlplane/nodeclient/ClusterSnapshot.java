@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What all nodes said about the cluster in one round of questions.
 ///
-/// @param topology the joined views: what each node says about itself, and what the others say about nodes that did not answer
+/// @param topology the joined views: what each node says about itself, and what the others say
+///     about nodes that did not answer
 /// @param reports the answers by node, of the nodes that were asked
 public record ClusterSnapshot(Topology topology, Map<HostPort, Report> reports) {
     /// Copies the map and keeps it in order.
@@ -38,7 +39,8 @@ public record ClusterSnapshot(Topology topology, Map<HostPort, Report> reports) 
                 return view.stream().filter(node -> node.flags().isMyself()).findFirst();
             }
 
-            /// {@return whether the answer came from the node with this id; another node may have its address now}
+            /// {@return whether the answer came from the node with this id; another node may have
+            /// its address now}
             public boolean isOf(NodeId id) {
                 return self().filter(self -> self.id().equals(id)).isPresent();
             }
@@ -106,7 +108,8 @@ public record ClusterSnapshot(Topology topology, Map<HostPort, Report> reports) 
         return open;
     }
 
-    /// {@return whether every node that answered sees the same owners, all slots are owned, and all say that the state is ok}
+    /// {@return whether every node that answered sees the same owners, all slots are owned, and all
+    /// say that the state is ok}
     public boolean agreed() {
         return disagreeing().isEmpty()
                 && topology.assigned().equals(SlotSet.ALL)

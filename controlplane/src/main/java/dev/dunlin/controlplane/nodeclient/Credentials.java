@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// How the control plane introduces itself to nodes at this moment. Never recorded in plans, journals or logs.
+/// How the control plane introduces itself to nodes at this moment. Never recorded in plans,
+/// journals or logs.
 ///
 /// @param user empty for the user `default`
 /// @param tls null for plain connections

@@ -17,7 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// Estimates the memory of slots in one database of a node. Every slot is sampled, because one slot can hold most of a node's data.
+/// Estimates the memory of slots in one database of a node. Every slot is sampled, because one slot
+/// can hold most of a node's data.
 ///
 /// Thread: the caller's.
 final class KeySampler {

@@ -33,9 +33,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The node client over Lettuce: it writes the commands and reads the replies, which [NodeConnections] carries.
+/// The node client over Lettuce: it writes the commands and reads the replies, which
+/// [NodeConnections] carries.
 public final class LettuceNodeClient implements NodeClient {
-    /// Added to a time limit that the node applies itself, so that the node's own answer comes first.
+    /// Added to a time limit that the node applies itself, so that the node's own answer comes
+    /// first.
     private static final Duration ANSWER_MARGIN = Duration.ofSeconds(5);
 
     /// How many commands are in flight when each slot needs one of its own.

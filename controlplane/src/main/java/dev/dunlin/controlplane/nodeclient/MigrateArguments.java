@@ -35,10 +35,12 @@ final class MigrateArguments {
         this.credentials = credentials;
     }
 
-    /// {@return MIGRATE's AUTH or AUTH2 with a password that `target` accepts now; empty if it wants none}
+    /// {@return MIGRATE's AUTH or AUTH2 with a password that `target` accepts now; empty if it
+    /// wants none}
     ///
-    /// The target is asked first, because a MIGRATE with a wrong password may leave keys at both ends: the source sends them
-    /// right behind AUTH, over a connection that may have logged in earlier.
+    /// The target is asked first, because a MIGRATE with a wrong password may leave keys at both
+    /// ends: the source sends them right behind AUTH, over a connection that may have logged in
+    /// earlier.
     List<String> authOption(HostPort target) throws NodeException {
         var passwords = credentials.passwords().get().all().iterator();
         while (passwords.hasNext()) {
@@ -61,7 +63,8 @@ final class MigrateArguments {
 
     /// {@return the port at which `source` reaches `target`}
     ///
-    /// A target may have a plain and a TLS port. The source chooses by its `tls-cluster`, whichever kind the control plane uses.
+    /// A target may have a plain and a TLS port. The source chooses by its `tls-cluster`, whichever
+    /// kind the control plane uses.
     int port(HostPort source, HostPort target) throws NodeException {
         var route = new Route(source, target);
         Integer port = ports.get(route);

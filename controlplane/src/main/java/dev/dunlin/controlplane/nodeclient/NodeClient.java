@@ -10,15 +10,18 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/// What the control plane asks of a node. Each method is one command of the Redis protocol, or one pipeline of them.
+/// What the control plane asks of a node. Each method is one command of the Redis protocol, or one
+/// pipeline of them.
 ///
-/// Thread: any; calls block, so callers are virtual threads. Every call has a time limit and throws [NodeException].
+/// Thread: any; calls block, so callers are virtual threads. Every call has a time limit and throws
+/// [NodeException].
 public interface NodeClient extends AutoCloseable {
     /// Which nodes have to agree to a failover.
     enum FailoverMode {
         /// The primary waits until the replica has everything: nothing is lost.
         COORDINATED,
-        /// The other primaries vote and the primary is not asked: writes that the replica lacks are lost.
+        /// The other primaries vote and the primary is not asked: writes that the replica lacks are
+        /// lost.
         FORCE
     }
 
@@ -69,7 +72,8 @@ public interface NodeClient extends AutoCloseable {
     /// id.
     void resetSoft(HostPort node) throws NodeException;
 
-    /// CLUSTER RESET HARD: the node gets a new id too, so that nodes that have just been told to forget the old one accept it.
+    /// CLUSTER RESET HARD: the node gets a new id too, so that nodes that have just been told to
+    /// forget the old one accept it.
     void resetHard(HostPort node) throws NodeException;
 
     void failover(HostPort replica, FailoverMode mode) throws NodeException;
@@ -92,7 +96,8 @@ public interface NodeClient extends AutoCloseable {
     /// arrived already.
     void cancelSlotMigrations(HostPort node) throws NodeException;
 
-    /// {@return the numbered databases in which the node has keys} Redis has only number 0 in a cluster, Valkey may have more.
+    /// {@return the numbered databases in which the node has keys} Redis has only number 0 in a
+    /// cluster, Valkey may have more.
     List<Integer> databases(HostPort node) throws NodeException;
 
     /// {@return at most `count` keys of the slot that the node holds in this database}
@@ -101,7 +106,8 @@ public interface NodeClient extends AutoCloseable {
     /// {@return how many keys of these slots the node holds in all databases}
     long countKeys(HostPort node, SlotSet slots) throws NodeException;
 
-    /// {@return an estimate of the memory that the keys of these slots take, from MEMORY USAGE of some keys in each slot}
+    /// {@return an estimate of the memory that the keys of these slots take, from MEMORY USAGE of
+    /// some keys in each slot}
     long measureKeys(HostPort node, SlotSet slots) throws NodeException;
 
     /// Moves keys of a database from `node` to `target`; keys that no longer exist are skipped.

@@ -34,10 +34,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The connections to nodes: one for each database of a node that is used, kept until it breaks. A new one takes the credentials of that moment.
+/// The connections to nodes: one for each database of a node that is used, kept until it breaks. A
+/// new one takes the credentials of that moment.
 ///
-/// A connection that failed or timed out is closed, because a late reply would be taken for the reply to the next command. The
-/// next call opens a new one. Lettuce's own reconnecting is off: the steps decide what to do after a failure.
+/// A connection that failed or timed out is closed, because a late reply would be taken for the
+/// reply to the next command. The next call opens a new one. Lettuce's own reconnecting is off: the
+/// steps decide what to do after a failure.
 ///
 /// Thread: any.
 final class NodeConnections implements AutoCloseable {

@@ -34,7 +34,8 @@ public final class NodeException extends Exception {
         UNKNOWN_NODE(true),
         /// It still holds keys of the slot it should give away.
         HOLDS_KEYS(true),
-        /// An atomic slot migration has failed for a reason that may pass, such as a lost connection.
+        /// An atomic slot migration has failed for a reason that may pass, such as a lost
+        /// connection.
         MIGRATION_INTERRUPTED(true),
         /// The target of a migration has a replica that is not in sync.
         REPLICA_NOT_IN_SYNC(true),
@@ -56,7 +57,8 @@ public final class NodeException extends Exception {
             return transientFailure;
         }
 
-        /// {@return whether the target of a migration could not keep the keys, however they are sent}
+        /// {@return whether the target of a migration could not keep the keys, however they are
+        /// sent}
         public boolean isRefusalOfTarget() {
             return this == NO_ROOM || this == REPLICA_NOT_IN_SYNC;
         }
@@ -65,8 +67,9 @@ public final class NodeException extends Exception {
     /// How a Dunlin target says that its replicas do not have the keys.
     private static final Pattern REPLICAS = Pattern.compile("(?i)\\breplicas?\\b.* target");
 
-    /// Failures of an atomic slot migration that every attempt would meet: the target is another server or denies the
-    /// commands, a slot is open, or clients write faster than the keys are copied.
+    /// Failures of an atomic slot migration that every attempt would meet: the target is another
+    /// server or denies the commands, a slot is open, or clients write faster than the keys are
+    /// copied.
     private static final Pattern PERMANENT =
             Pattern.compile(
                     "SYNCSLOTS|syntax error|of its own kind|AUTH|NOPERM|manually"
@@ -183,7 +186,8 @@ public final class NodeException extends Exception {
         return reason;
     }
 
-    /// {@return whether retrying can help. It can after a wrong password, because a new one reaches nodes and control plane at different times}
+    /// {@return whether retrying can help. It can after a wrong password, because a new one reaches
+    /// nodes and control plane at different times}
     public boolean isTransient() {
         return reason.isTransient() || isWrongPassword();
     }
@@ -197,7 +201,8 @@ public final class NodeException extends Exception {
         return text().contains("without any password configured");
     }
 
-    /// {@return the next step, if the failure points to passwords, rights or certificates; else `otherwise`}
+    /// {@return the next step, if the failure points to passwords, rights or certificates; else
+    /// `otherwise`}
     public String adviceOr(String otherwise) {
         return advice.isEmpty() ? otherwise : advice;
     }

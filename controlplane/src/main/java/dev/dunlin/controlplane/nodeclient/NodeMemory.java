@@ -8,7 +8,8 @@ import java.util.Map;
 ///
 /// @param usedBytes what counts towards `maxmemory`
 /// @param dataBytes the part of that which FLUSHALL would free
-/// @param limitBytes `maxmemory`, or what a Dunlin node can hold at most; [#UNLIMITED] if there is no limit
+/// @param limitBytes `maxmemory`, or what a Dunlin node can hold at most; [#UNLIMITED] if there is
+///     no limit
 /// @param backlogGrowthBytes how much the replication backlog can still grow
 /// @param evicts whether the node evicts keys at its limit
 public record NodeMemory(
@@ -22,7 +23,8 @@ public record NodeMemory(
 
     private static final long DUNLIN_BYTES_MAX = 31L << 30;
 
-    /// The part of the limit that incoming data must leave free for clients' buffers. A Dunlin node applies the same margin.
+    /// The part of the limit that incoming data must leave free for clients' buffers. A Dunlin node
+    /// applies the same margin.
     private static final int MARGIN_PART = 32;
 
     /// A node with less than this part of its limit free is nearly full.

@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// The metrics about findings, slots and nodes. Counts are left out while no node answers, because zero would be wrong.
+/// The metrics about findings, slots and nodes. Counts are left out while no node answers, because
+/// zero would be wrong.
 public final class ClusterMetrics {
     private ClusterMetrics() {}
 

@@ -15,7 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides the role of each node, so that no shard loses all its copies with one host, if there are enough hosts.
+/// Decides the role of each node, so that no shard loses all its copies with one host, if there are
+/// enough hosts.
 public final class PlacementPlanner {
     /// Redis needs three primaries for a majority that survives one failure.
     public static final int PRIMARIES_MIN = 3;
@@ -45,8 +46,9 @@ public final class PlacementPlanner {
 
     /// {@return the roles of these nodes, `replicas` of them per primary}
     ///
-    /// Nodes are taken in the given order, from each host in turn. Nodes that are left over after whole shards become extra
-    /// replicas. Throws `IllegalArgumentException` when this gives fewer than three primaries, or a node is named twice.
+    /// Nodes are taken in the given order, from each host in turn. Nodes that are left over after
+    /// whole shards become extra replicas. Throws `IllegalArgumentException` when this gives fewer
+    /// than three primaries, or a node is named twice.
     public static Placement place(List<HostPort> nodes, int replicas) {
         if (new HashSet<>(nodes).size() < nodes.size()) {
             throw new IllegalArgumentException("a node is named twice");
@@ -96,8 +98,9 @@ public final class PlacementPlanner {
 
     /// {@return the primary that a new or orphaned replica on `host` should follow}
     ///
-    /// The one with the fewest replicas; among equals one that has no copy on this host, then the one with the smallest
-    /// first slot. Empty when there is no usable primary with slots. `excluded` is never chosen.
+    /// The one with the fewest replicas; among equals one that has no copy on this host, then the
+    /// one with the smallest first slot. Empty when there is no usable primary with slots.
+    /// `excluded` is never chosen.
     public static Optional<ClusterNode> primaryForReplica(
             Topology topology, String host, Optional<NodeId> excluded) {
         return topology.primaries().stream()
@@ -155,8 +158,9 @@ public final class PlacementPlanner {
         return free.removeFirst();
     }
 
-    /// Choosing the best replica for one primary after the other can leave the last one with a replica on its own host. This
-    /// swaps two replicas wherever fewer copies share a host afterwards. Every swap lowers that number, so it ends.
+    /// Choosing the best replica for one primary after the other can leave the last one with a
+    /// replica on its own host. This swaps two replicas wherever fewer copies share a host
+    /// afterwards. Every swap lowers that number, so it ends.
     private static void partHosts(List<HostPort> primaries, List<List<HostPort>> assigned) {
         for (int i = 0; i < primaries.size(); i++) {
             for (int a = 0; a < assigned.get(i).size(); a++) {
@@ -200,7 +204,8 @@ public final class PlacementPlanner {
         return replicas.size() + 1 - hosts.size();
     }
 
-    /// {@return the part of all slots with this index, out of `count` parts that differ by one slot at most}
+    /// {@return the part of all slots with this index, out of `count` parts that differ by one slot
+    /// at most}
     private static SlotRange share(int index, int count) {
         int first = (int) ((long) Slot.COUNT * index / count);
         int end = (int) ((long) Slot.COUNT * (index + 1) / count);

@@ -23,8 +23,9 @@ public final class SlotPlanner {
 
     /// {@return the migrations that give each shard its share by weight}
     ///
-    /// There are none when every shard is within `threshold` (0.02 is two percent) of its share already, unless a shard of weight
-    /// 0 still owns something. Throws `IllegalArgumentException` when all weights are 0.
+    /// There are none when every shard is within `threshold` (0.02 is two percent) of its share
+    /// already, unless a shard of weight 0 still owns something. Throws `IllegalArgumentException`
+    /// when all weights are 0.
     public static List<PlannedMigration> rebalance(List<ShardSlots> shards, double threshold) {
         var goals = goals(shards);
         if (withinThreshold(shards, threshold)) {
@@ -78,9 +79,9 @@ public final class SlotPlanner {
 
     /// {@return how many slots each shard is to have}
     ///
-    /// Shares are rarely whole numbers, so they are rounded down, and some slots are left over. These go, one each,
-    /// to shards whose share was not whole, and first to those that own more than their rounded share, because
-    /// then one slot less has to move.
+    /// Shares are rarely whole numbers, so they are rounded down, and some slots are left over.
+    /// These go, one each, to shards whose share was not whole, and first to those that own more
+    /// than their rounded share, because then one slot less has to move.
     private static Map<NodeId, Integer> goals(List<ShardSlots> shards) {
         double weights = shards.stream().mapToDouble(ShardSlots::weight).sum();
         if (!(weights > 0)) {
@@ -148,7 +149,8 @@ public final class SlotPlanner {
         return shards.stream().mapToInt(shard -> shard.slots().count()).sum();
     }
 
-    /// Splits `count` over the sources in proportion to what they own: rounded down, then one more for the largest remainders.
+    /// Splits `count` over the sources in proportion to what they own: rounded down, then one more
+    /// for the largest remainders.
     private static Map<NodeId, Integer> proportional(
             List<ShardSlots> sources, int count, int available) {
         var takes = new HashMap<NodeId, Integer>();

@@ -36,7 +36,8 @@ public sealed interface Decision {
         }
     }
 
-    /// Lets a node forget the cluster it was removed from, so that it can join again. It holds nothing that is needed.
+    /// Lets a node forget the cluster it was removed from, so that it can join again. It holds
+    /// nothing that is needed.
     record Reset(HostPort place) implements Decision {
         @Override
         public String text() {
@@ -72,7 +73,8 @@ public sealed interface Decision {
         }
     }
 
-    /// Gives the slots of a shard that lost all its copies to a blank node, so that they are served again.
+    /// Gives the slots of a shard that lost all its copies to a blank node, so that they are served
+    /// again.
     record TakeOver(HostPort place, NodeId lost) implements Decision {
         @Override
         public String text() {

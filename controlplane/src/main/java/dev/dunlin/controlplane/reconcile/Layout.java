@@ -9,8 +9,8 @@ import java.util.List;
 
 /// The wanted state of a cluster: which places belong to which shard.
 ///
-/// A place is an address at which a node of the shard is expected. The node there can change, for instance after its
-/// volume was lost; the place stays.
+/// A place is an address at which a node of the shard is expected. The node there can change, for
+/// instance after its volume was lost; the place stays.
 ///
 /// @param shards the places of each shard; the first one is the primary when the cluster is formed
 public record Layout(List<List<HostPort>> shards) {

@@ -10,7 +10,8 @@ public sealed interface NodeObservation {
     /// @param why how the attempt to ask it failed
     record Unreachable(String why) implements NodeObservation {}
 
-    /// A node answers that the cluster does not know: a new one, one that lost its volume, or one that was removed.
+    /// A node answers that the cluster does not know: a new one, one that lost its volume, or one
+    /// that was removed.
     ///
     /// @param knownNodes how many nodes it knows, itself included
     /// @param keys how many keys it holds

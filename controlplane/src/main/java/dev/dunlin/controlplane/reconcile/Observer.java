@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 
-/// Asks the nodes at the wanted places, the cluster, and the platform, and puts their answers together.
+/// Asks the nodes at the wanted places, the cluster, and the platform, and puts their answers
+/// together.
 ///
 /// Thread: that of the [Reconciler]; calls block.
 final class Observer {
@@ -87,7 +88,8 @@ final class Observer {
         }
     }
 
-    /// {@return the nodes that others count as members: a node that was removed still believes that it is one}
+    /// {@return the nodes that others count as members: a node that was removed still believes that
+    /// it is one}
     private static Topology members(ClusterSnapshot snapshot) {
         return new Topology(
                 snapshot.topology().nodes().stream()

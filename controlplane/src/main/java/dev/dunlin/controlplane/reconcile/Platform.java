@@ -76,7 +76,8 @@ public interface Platform extends AutoCloseable {
     /// Ends the process at this place; the platform starts it again with the current settings.
     void restart(HostPort place) throws IOException;
 
-    /// Ends the processes of a shard for good. The platform's own rules decide whether its data is kept.
+    /// Ends the processes of a shard for good. The platform's own rules decide whether its data is
+    /// kept.
     void drop(Surplus surplus) throws IOException;
 
     void report(Notice notice) throws IOException;

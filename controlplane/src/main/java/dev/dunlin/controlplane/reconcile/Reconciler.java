@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /// Keeps a cluster in the state that its [Layout] describes: it observes the cluster, decides on
 /// one change, carries it out, and repeats.
 ///
-/// It holds no state that matters: the [WorkflowRunner] resumes a change that was interrupted, and this class cancels it if the
-/// layout has changed in the meantime.
+/// It holds no state that matters: the [WorkflowRunner] resumes a change that was interrupted, and
+/// this class cancels it if the layout has changed in the meantime.
 ///
 /// Thread: its own; [#status] may be called from any.
 public final class Reconciler implements AutoCloseable {

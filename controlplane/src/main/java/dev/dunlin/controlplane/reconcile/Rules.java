@@ -180,7 +180,8 @@ final class Rules {
                 .orElseGet(() -> new Decision.TakeOver(place, lost.get().id()));
     }
 
-    /// {@return what to wait for before the shard of `lost` counts as lost; empty when no place can still have its data}
+    /// {@return what to wait for before the shard of `lost` counts as lost; empty when no place can
+    /// still have its data}
     private Optional<Decision.Wait> waitForSurvivor(int shard, ClusterNode lost) {
         for (HostPort place : layout.shards().get(shard)) {
             if (observation.nodes().get(place) instanceof Unreachable) {
@@ -206,7 +207,8 @@ final class Rules {
         return Optional.empty();
     }
 
-    /// Attaches nodes to the primary of their shard: replicas that follow another node, and extra primaries without slots.
+    /// Attaches nodes to the primary of their shard: replicas that follow another node, and extra
+    /// primaries without slots.
     private @Nullable Decision attachments() {
         for (int shard = 0; shard < layout.shards().size(); shard++) {
             ClusterNode leader = leaders.get(shard);
@@ -231,8 +233,8 @@ final class Rules {
         return null;
     }
 
-    /// Decides for a shard without a primary at its own places. Either its primary is at a place that is no longer wanted, or all
-    /// copies are gone and a blank node follows the lost primary.
+    /// Decides for a shard without a primary at its own places. Either its primary is at a place
+    /// that is no longer wanted, or all copies are gone and a blank node follows the lost primary.
     private @Nullable Decision fromSurplusLeader(
             int shard, HostPort place, ClusterNode node, Member member) {
         ClusterNode primary =
@@ -308,8 +310,8 @@ final class Rules {
                 : new Decision.Wait("slots move when all nodes agree: " + why);
     }
 
-    /// Removes members that are at no wanted place. Replicas go first: if their primary left first, they would
-    /// only be attached to another one.
+    /// Removes members that are at no wanted place. Replicas go first: if their primary left first,
+    /// they would only be attached to another one.
     private @Nullable Decision surplusNodes() {
         for (ClusterNode node : ordered(observation.members().nodes())) {
             boolean wanted =
@@ -338,7 +340,8 @@ final class Rules {
         return empty ? new Decision.DropShard(surplus.get()) : null;
     }
 
-    /// Restarts one process at a time in the whole cluster, replicas first, and the next one only when the last is in sync again.
+    /// Restarts one process at a time in the whole cluster, replicas first, and the next one only
+    /// when the last is in sync again.
     private @Nullable Decision restarts() {
         for (HostPort place : layout.places()) {
             switch (observation.nodes().get(place)) {

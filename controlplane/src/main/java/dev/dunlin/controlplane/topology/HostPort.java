@@ -10,14 +10,16 @@ import org.jspecify.annotations.Nullable;
 public record HostPort(String host, int port) implements Comparable<HostPort> {
     private static final int HOST_LENGTH_MAX = 255;
 
-    /// Throws `IllegalArgumentException` for an empty host or an impossible port; use [#parse] for input from outside.
+    /// Throws `IllegalArgumentException` for an empty host or an impossible port; use [#parse] for
+    /// input from outside.
     public HostPort {
         if (host.isEmpty() || host.length() > HOST_LENGTH_MAX || port < 1 || port > 0xffff) {
             throw new IllegalArgumentException("not HOST:PORT: " + host + ":" + port);
         }
     }
 
-    /// {@return the address written as `HOST:PORT`, split at the last colon, or null when the text is not one}
+    /// {@return the address written as `HOST:PORT`, split at the last colon, or null when the text
+    /// is not one}
     public static @Nullable HostPort parse(String text) {
         int colon = text.lastIndexOf(':');
         if (colon < 1 || colon > HOST_LENGTH_MAX || text.length() - colon > 6) {

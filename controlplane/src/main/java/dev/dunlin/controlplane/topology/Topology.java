@@ -11,7 +11,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// The nodes of a cluster, their roles and their slots, as one node or all of them together report it.
+/// The nodes of a cluster, their roles and their slots, as one node or all of them together report
+/// it.
 ///
 /// @param nodes in order of their ids
 public record Topology(List<ClusterNode> nodes) {
@@ -37,8 +38,8 @@ public record Topology(List<ClusterNode> nodes) {
         return nodes.stream().filter(node -> address.equals(node.address())).findFirst();
     }
 
-    /// {@return the node that `name` means. That can be its address, the name it announces or the first part of that, its id or
-    /// at least the first four characters of it}
+    /// {@return the node that `name` means. That can be its address, the name it announces or the
+    /// first part of that, its id or at least the first four characters of it}
     ///
     /// Empty when there is none, or more than one.
     public Optional<ClusterNode> find(String name) {
@@ -78,8 +79,9 @@ public record Topology(List<ClusterNode> nodes) {
         return nodes.stream().filter(node -> node.slots().contains(slot)).findFirst();
     }
 
-    /// {@return whether `holder` imports a slot that its owner is not migrating to it} Its keys of that slot are stale: it has loaded
-    /// them from old files, or the owner has served the slot without them since.
+    /// {@return whether `holder` imports a slot that its owner is not migrating to it} Its keys of
+    /// that slot are stale: it has loaded them from old files, or the owner has served the slot
+    /// without them since.
     ///
     /// Both nodes must have answered, because only a node itself reports its open slots.
     public boolean isLeftOver(ClusterNode holder, OpenSlot open) {
@@ -90,7 +92,8 @@ public record Topology(List<ClusterNode> nodes) {
                         .isPresent();
     }
 
-    /// {@return the primary that a slot ends up with: the one of the shard that its owner migrates it to, or else the owner}
+    /// {@return the primary that a slot ends up with: the one of the shard that its owner migrates
+    /// it to, or else the owner}
     public NodeId destination(ClusterNode owner, int slot) {
         for (OpenSlot open : owner.openSlots()) {
             if (open instanceof OpenSlot.Migrating(int marked, NodeId peer) && marked == slot) {

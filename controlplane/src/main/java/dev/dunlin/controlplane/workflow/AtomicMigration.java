@@ -24,7 +24,8 @@ final class AtomicMigration {
     private static final int SLOTS_START = 16;
     private static final int SLOTS_MAX = 1024;
 
-    /// Groups grow while they arrive faster than this, and shrink when they take four times as long, so that there is progress to see.
+    /// Groups grow while they arrive faster than this, and shrink when they take four times as
+    /// long, so that there is progress to see.
     private static final long GOAL_NS = 500_000_000L;
 
     private static final long POLL_MS_MIN = 2;

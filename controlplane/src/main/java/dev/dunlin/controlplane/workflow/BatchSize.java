@@ -3,9 +3,9 @@ package dev.dunlin.controlplane.workflow;
 
 /// How many keys one MIGRATE takes.
 ///
-/// MIGRATE blocks the source's clients while it runs. Batches grow while that is short, which suits small keys, and shrink when
-/// it gets long. What any request takes at the moment does not count: on a busy machine or a slow network smaller batches would
-/// only mean more of them.
+/// MIGRATE blocks the source's clients while it runs. Batches grow while that is short, which suits
+/// small keys, and shrink when it gets long. What any request takes at the moment does not count:
+/// on a busy machine or a slow network smaller batches would only mean more of them.
 final class BatchSize {
     private static final int KEYS_START = 32;
     private static final int KEYS_MAX = 256;
@@ -20,7 +20,8 @@ final class BatchSize {
     /// Takes account of the last batch.
     ///
     /// @param tookNs how long MIGRATE took
-    /// @param questionNs how long a simple question to the source took just before; MIGRATE waits as long for the target again
+    /// @param questionNs how long a simple question to the source took just before; MIGRATE waits
+    ///     as long for the target again
     void moved(int keysMoved, long tookNs, long questionNs) {
         long blockedNs = tookNs - 2 * questionNs;
         if (blockedNs > BLOCKED_GOAL_NS) {

@@ -28,7 +28,8 @@ public final class Changes {
     /// Rebalancing does nothing while every shard is this close to its share.
     public static final double THRESHOLD_DEFAULT = 0.02;
 
-    /// How long planning waits for a replica, which may be in its first sync. clusterctl waits 30 s for a plan.
+    /// How long planning waits for a replica, which may be in its first sync. clusterctl waits 30 s
+    /// for a plan.
     private static final Duration REPLICA_WAIT = Duration.ofSeconds(10);
 
     private static final Duration REPLICA_POLL = Duration.ofMillis(250);
@@ -135,7 +136,8 @@ public final class Changes {
         return plans.keep(CreateCluster.plan(probes, PlacementPlanner.given(shards)));
     }
 
-    /// Plans to let a blank node join where `gone` members were, as a replica of `primary` or, without one, as a primary.
+    /// Plans to let a blank node join where `gone` members were, as a replica of `primary` or,
+    /// without one, as a primary.
     public Plan fillPlace(HostPort place, Optional<NodeId> primary, List<NodeId> gone)
             throws Refused {
         var snapshot = settled();
@@ -147,7 +149,8 @@ public final class Changes {
         return checked(FillPlace.join(topology, NodeProbe.of(client, place), gone, role), snapshot);
     }
 
-    /// Plans to let a blank node serve the slots of a member that is gone with all copies of its data.
+    /// Plans to let a blank node serve the slots of a member that is gone with all copies of its
+    /// data.
     public Plan takeOver(HostPort place, NodeId lost) throws Refused {
         Topology topology = settled().topology();
         return plans.keep(
@@ -222,7 +225,8 @@ public final class Changes {
 
     /// Starts a plan, unless the cluster is no longer the one it was made for.
     ///
-    /// If `requestId` has started a workflow before, returns that one, whatever the cluster looks like now.
+    /// If `requestId` has started a workflow before, returns that one, whatever the cluster looks
+    /// like now.
     ///
     /// @param slotsPerSecondMax slots move no faster than this; 0 is no limit
     public Workflow start(Plan plan, String requestId, String reason, int slotsPerSecondMax)
@@ -283,7 +287,8 @@ public final class Changes {
                                 "clusterctl status"));
     }
 
-    /// Checks that the nodes can take what a plan sends them, and keeps the plan. {@return it with its warnings and its number of keys}
+    /// Checks that the nodes can take what a plan sends them, and keeps the plan. {@return it with
+    /// its warnings and its number of keys}
     private Plan checked(Plan plan, ClusterSnapshot snapshot) throws Refused {
         var warnings = new ArrayList<>(plan.warnings());
         try {
@@ -308,7 +313,8 @@ public final class Changes {
                         plan.hash()));
     }
 
-    /// {@return a check on the first snapshot in which the replicas of the plan's targets are in sync}
+    /// {@return a check on the first snapshot in which the replicas of the plan's targets are in
+    /// sync}
     private PlanCheck awaitReplicas(Plan plan, ClusterSnapshot first)
             throws Refused, NodeException {
         Pacer pacer = runner.pacer();

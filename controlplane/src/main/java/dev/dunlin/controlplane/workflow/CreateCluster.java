@@ -12,7 +12,8 @@ import java.util.Map;
 
 /// Makes one cluster out of empty nodes: first slots, then epochs, introductions and replicas.
 ///
-/// Slots and epochs come first, while each node is still alone: once nodes know each other, a claim needs agreement.
+/// Slots and epochs come first, while each node is still alone: once nodes know each other, a claim
+/// needs agreement.
 final class CreateCluster {
     private CreateCluster() {}
 

@@ -12,7 +12,8 @@ import java.util.List;
 final class Failover {
     private Failover() {}
 
-    /// Plans a failover in the shard of `node`. If that is a replica, it is promoted; if it is a primary, its most advanced replica is.
+    /// Plans a failover in the shard of `node`. If that is a replica, it is promoted; if it is a
+    /// primary, its most advanced replica is.
     static Plan plan(ClusterSnapshot snapshot, ClusterNode node, boolean force) throws Refused {
         Topology topology = snapshot.topology();
         ClusterNode replica = node.isPrimary() ? mostAdvanced(snapshot, node) : node;

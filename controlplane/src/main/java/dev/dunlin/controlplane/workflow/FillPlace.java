@@ -10,11 +10,13 @@ import java.util.List;
 /// Puts a node where a shard needs one: a new copy, the first node of a new shard, or the
 /// replacement for a node that lost its data.
 ///
-/// None of these plans waits until the node has its data: that can take any amount of time, and nothing here depends on it.
+/// None of these plans waits until the node has its data: that can take any amount of time, and
+/// nothing here depends on it.
 final class FillPlace {
     private FillPlace() {}
 
-    /// Plans to forget the members that were there before, and to let the blank node join in this role.
+    /// Plans to forget the members that were there before, and to let the blank node join in this
+    /// role.
     static Plan join(Topology topology, NodeProbe node, List<NodeId> gone, AddNode.Role role)
             throws Refused {
         node.requireEmpty();

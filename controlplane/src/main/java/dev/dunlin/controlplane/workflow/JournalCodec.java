@@ -19,7 +19,8 @@ import dev.dunlin.controlplane.topology.HostPort;
 import java.io.IOException;
 import java.util.function.Function;
 
-/// How plans and journal records are written: as one line of JSON, with ids, addresses and slot sets in their usual text form.
+/// How plans and journal records are written: as one line of JSON, with ids, addresses and slot
+/// sets in their usual text form.
 final class JournalCodec {
     private static final ObjectMapper MAPPER = mapper();
 

@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Where the cluster's nodes are, kept across restarts: a file with one address a line, replaced as a whole.
+/// Where the cluster's nodes are, kept across restarts: a file with one address a line, replaced as
+/// a whole.
 ///
-/// Addresses learned from the cluster itself come before the seeds given at start, because seeds may have left the cluster since.
+/// Addresses learned from the cluster itself come before the seeds given at start, because seeds
+/// may have left the cluster since.
 ///
 /// Thread: any.
 public final class KnownNodes {
@@ -77,7 +79,8 @@ public final class KnownNodes {
         return snapshot;
     }
 
-    /// Remembers the addresses of all members, unless there is only one: a node that is alone says nothing about the others.
+    /// Remembers the addresses of all members, unless there is only one: a node that is alone says
+    /// nothing about the others.
     private synchronized void learn(ClusterSnapshot snapshot) {
         var addresses = new ArrayList<HostPort>();
         for (ClusterNode node : snapshot.topology().nodes()) {

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// The shard that keys migrate to, and whether it can keep them: all its nodes need room, and its replicas must be in sync. The source
-/// deletes its copies, so a key that the target evicts, or that a promoted replica lacks, is lost.
+/// The shard that keys migrate to, and whether it can keep them: all its nodes need room, and its
+/// replicas must be in sync. The source deletes its copies, so a key that the target evicts, or
+/// that a promoted replica lacks, is lost.
 ///
 /// @param replicas those that have not failed, as they were at the last snapshot
 record MigrationTarget(HostPort primary, List<Replica> replicas) {

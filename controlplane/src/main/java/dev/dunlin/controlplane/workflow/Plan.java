@@ -10,7 +10,8 @@ import java.util.List;
 ///
 /// The same request for the same arrangement gives the same plan with the same hash.
 ///
-/// @param fingerprint that of the arrangement the plan was made for; the plan is refused when it has changed
+/// @param fingerprint that of the arrangement the plan was made for; the plan is refused when it
+///     has changed
 /// @param keysToMove keys in the slots that move, as counted when the plan was made
 public record Plan(
         Kind kind,

@@ -5,7 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// The plans proposed last. Making the same plan again costs nothing, so they need not outlive the process.
+/// The plans proposed last. Making the same plan again costs nothing, so they need not outlive the
+/// process.
 ///
 /// Thread: any.
 public final class PlanCache {

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Compares the data that a plan sends to each node with that node's memory limit, before anything changes.
+/// Compares the data that a plan sends to each node with that node's memory limit, before anything
+/// changes.
 ///
 /// Thread: the caller's; it asks the nodes and blocks.
 final class PlanCheck {
@@ -29,7 +30,8 @@ final class PlanCheck {
         this.plan = plan;
     }
 
-    /// Throws unless the replicas of all shards that get slots are in sync. A failed one may return and be elected (ADR 35).
+    /// Throws unless the replicas of all shards that get slots are in sync. A failed one may return
+    /// and be elected (ADR 35).
     void requireReplicasInSync() throws NodeException {
         for (NodeId id : targets()) {
             MigrationTarget target = target(id);
@@ -45,7 +47,8 @@ final class PlanCheck {
         }
     }
 
-    /// {@return a warning for each shard that would be nearly full} Throws [Refused] if the slots do not fit.
+    /// {@return a warning for each shard that would be nearly full} Throws [Refused] if the slots
+    /// do not fit.
     List<String> checkMoves() throws Refused, NodeException {
         var warnings = new ArrayList<String>();
         for (NodeId id : targets()) {
@@ -67,7 +70,8 @@ final class PlanCheck {
         return warnings;
     }
 
-    /// {@return a sentence for each node that the plan attaches or promotes, and whose limit is too low for its shard's data}
+    /// {@return a sentence for each node that the plan attaches or promotes, and whose limit is too
+    /// low for its shard's data}
     List<String> smallReplicas() {
         var found = new ArrayList<String>();
         for (Step step : plan.steps()) {

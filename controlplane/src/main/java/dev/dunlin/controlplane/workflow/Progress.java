@@ -21,7 +21,8 @@ public record Progress(
         double slotsPerSecond,
         @Nullable Eta eta,
         String stallReason) {
-    /// The estimated time that is left, in seconds. The real time is probably between `low` and `high`.
+    /// The estimated time that is left, in seconds. The real time is probably between `low` and
+    /// `high`.
     public record Eta(double seconds, double low, double high) {}
 
     /// {@return the progress of a workflow that has done `stepsDone` steps and is idle}

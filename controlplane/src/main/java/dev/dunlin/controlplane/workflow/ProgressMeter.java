@@ -82,7 +82,8 @@ final class ProgressMeter {
         publish();
     }
 
-    /// Records a slot that has arrived with `keys` keys. It took `tookNs` in all, and `keysNs` of that for the keys.
+    /// Records a slot that has arrived with `keys` keys. It took `tookNs` in all, and `keysNs` of
+    /// that for the keys.
     void slotMoved(int keys, long tookNs, long keysNs) {
         slotsDone = Math.min(slotsTotal, slotsDone + 1);
         double overhead = Math.max(0, tookNs - keysNs);

@@ -37,7 +37,8 @@ final class RebalanceSlots {
                 0);
     }
 
-    /// All primaries with slots take part, and those without only if they are up and `skipEmpty` is false.
+    /// All primaries with slots take part, and those without only if they are up and `skipEmpty` is
+    /// false.
     static List<PlannedMigration> moves(
             Topology topology, Map<NodeId, Double> weights, double threshold, boolean skipEmpty)
             throws Refused {

@@ -21,8 +21,8 @@ public record RetryPolicy(
                     Duration.ofSeconds(90),
                     Duration.ofMillis(100));
 
-    /// {@return after how many interrupted atomic migrations in a row the slots move key by key} The nodes may be unable to connect
-    /// as replicas do, while MIGRATE works.
+    /// {@return after how many interrupted atomic migrations in a row the slots move key by key}
+    /// The nodes may be unable to connect as replicas do, while MIGRATE works.
     int interruptionsMax() {
         return Math.max(1, attemptsMax / 3);
     }

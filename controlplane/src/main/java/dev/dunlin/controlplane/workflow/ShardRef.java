@@ -11,7 +11,8 @@ import java.util.Optional;
 
 /// One end of a move: a shard, whichever of its members is the primary when it is looked up.
 ///
-/// A plan has to survive a failover, so a move names all members of the shard, not only the primary at the time of the plan.
+/// A plan has to survive a failover, so a move names all members of the shard, not only the primary
+/// at the time of the plan.
 ///
 /// @param primary the primary when the plan was made
 /// @param members all members then, the primary first

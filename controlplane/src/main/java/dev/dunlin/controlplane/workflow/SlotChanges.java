@@ -55,7 +55,8 @@ final class SlotChanges {
                 .toList();
     }
 
-    /// Refuses while slots are open: the half-moved ones have to be settled first. A replica's marks have no effect.
+    /// Refuses while slots are open: the half-moved ones have to be settled first. A replica's
+    /// marks have no effect.
     static void requireNoOpenSlots(Topology topology) throws Refused {
         for (ClusterNode node : topology.primaries()) {
             if (!node.openSlots().isEmpty()) {
@@ -98,7 +99,8 @@ final class SlotChanges {
 
     /// {@return a member that is gone and is to be forgotten by its id}
     ///
-    /// If another node has taken its address, no node knows the old one any more. The member then gets an address at which nothing answers.
+    /// If another node has taken its address, no node knows the old one any more. The member then
+    /// gets an address at which nothing answers.
     static Step.Member departed(ClusterNode node) {
         HostPort address = node.address();
         if (address == null) {

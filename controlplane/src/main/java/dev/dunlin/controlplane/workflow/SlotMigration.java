@@ -61,11 +61,13 @@ final class SlotMigration {
 
     /// Whether the copy at the source is the newer one whenever both ends hold a key.
     ///
-    /// True if this run opened the slot itself and the source has stayed up: then a key is at both ends only because an
-    /// acknowledgement was lost. After a restart or a failover the source may have old copies of keys that were moved already.
+    /// True if this run opened the slot itself and the source has stayed up: then a key is at both
+    /// ends only because an acknowledgement was lost. After a restart or a failover the source may
+    /// have old copies of keys that were moved already.
     private boolean sourceIsNewer;
 
-    /// Which run of the source opened the slots, empty while not known. If it restarts between two commands, none of them fails.
+    /// Which run of the source opened the slots, empty while not known. If it restarts between two
+    /// commands, none of them fails.
     private String sourceRun = "";
 
     SlotMigration(StepContext context, Step.MigrateSlots step) {
@@ -110,7 +112,8 @@ final class SlotMigration {
         requireNoEvictions();
     }
 
-    /// Retries after failures that may pass. Key by key is the last resort, because a slot stays open if that is interrupted.
+    /// Retries after failures that may pass. Key by key is the last resort, because a slot stays
+    /// open if that is interrupted.
     ///
     /// @return what is left to be migrated key by key
     private Sorted migrateAtomically(Sorted first)
@@ -242,7 +245,8 @@ final class SlotMigration {
             inARow = 0;
         }
 
-        /// Waits before the next attempt, or throws when there were too many or another one cannot help.
+        /// Waits before the next attempt, or throws when there were too many or another one cannot
+        /// help.
         void failed(NodeException e, int slot)
                 throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
             inARow++;
@@ -418,7 +422,8 @@ final class SlotMigration {
         }
     }
 
-    /// Some of the keys exist at both ends. Overwrites the target's copies, but only if nothing can be lost by that.
+    /// Some of the keys exist at both ends. Overwrites the target's copies, but only if nothing can
+    /// be lost by that.
     private void replaceCopies(int slot, int database, List<byte[]> keys)
             throws NodeException, Failure.StepFailed {
         if (sourceIsNewer && !runOf(source).equals(sourceRun)) {
@@ -489,7 +494,8 @@ final class SlotMigration {
         }
     }
 
-    /// Closes the slot at every node that has it open: naming its owner does not close it at a third node that was importing it.
+    /// Closes the slot at every node that has it open: naming its owner does not close it at a
+    /// third node that was importing it.
     private void closeWhereverOpen(int slot, Topology topology) throws NodeException {
         for (ClusterNode node : topology.primaries()) {
             if (hasMark(node, slot)) {
@@ -548,8 +554,8 @@ final class SlotMigration {
         return leader.get();
     }
 
-    /// {@return the node to move `slots` from. A source that has given away its last slot may be a replica of the target
-    /// now, and is returned all the same}
+    /// {@return the node to move `slots` from. A source that has given away its last slot may be a
+    /// replica of the target now, and is returned all the same}
     private ClusterNode sourceOf(Topology topology, SlotSet slots, ClusterNode otherwise)
             throws NodeException {
         for (NodeId id : step.source().members()) {

@@ -10,7 +10,8 @@ import java.util.List;
 
 /// One action of a workflow, as recorded in the journal.
 ///
-/// Each is idempotent: before it acts it asks the nodes how far it has come, so it can be run again after a crash at any point.
+/// Each is idempotent: before it acts it asks the nodes how far it has come, so it can be run again
+/// after a crash at any point.
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "step")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = Step.AssignSlots.class, name = "assignSlots"),
@@ -42,7 +43,8 @@ public sealed interface Step {
         }
     }
 
-    /// Sets the config epoch of a node that stands alone, so that no two primaries begin with the same one.
+    /// Sets the config epoch of a node that stands alone, so that no two primaries begin with the
+    /// same one.
     record SetEpoch(Member node, long epoch) implements Step {
         @Override
         public String text() {
@@ -112,8 +114,8 @@ public sealed interface Step {
         }
     }
 
-    /// Deletes the keys of slots that `holder` has only loaded from old files, and closes these slots there. What their owner has counts:
-    /// keys that it no longer has were deleted.
+    /// Deletes the keys of slots that `holder` has only loaded from old files, and closes these
+    /// slots there. What their owner has counts: keys that it no longer has were deleted.
     record DropOldKeys(Member holder, Member owner, SlotSet slots) implements Step {
         @Override
         public String text() {
@@ -127,9 +129,11 @@ public sealed interface Step {
         }
     }
 
-    /// Waits until clients have learned that this node owns nothing, so that it no longer has to redirect any.
+    /// Waits until clients have learned that this node owns nothing, so that it no longer has to
+    /// redirect any.
     ///
-    /// This has to come before the node is reset, because then it no longer redirects clients but tells them that the cluster is down.
+    /// This has to come before the node is reset, because then it no longer redirects clients but
+    /// tells them that the cluster is down.
     record AwaitClients(Member node) implements Step {
         @Override
         public String text() {
@@ -137,7 +141,8 @@ public sealed interface Step {
         }
     }
 
-    /// Lets everybody forget a node that owns nothing, and resets the node itself when it still answers.
+    /// Lets everybody forget a node that owns nothing, and resets the node itself when it still
+    /// answers.
     record ForgetNode(Member node) implements Step {
         @Override
         public String text() {

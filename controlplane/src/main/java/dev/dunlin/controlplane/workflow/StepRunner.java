@@ -108,8 +108,8 @@ final class StepRunner {
 
     /// {@return whether `node` and `peer` know each other; introduces them when not}
     ///
-    /// One introduction may not be enough: a peer that has just accepted the node forgets it again if other nodes, which were
-    /// told to forget it a moment ago, pass that on.
+    /// One introduction may not be enough: a peer that has just accepted the node forgets it again
+    /// if other nodes, which were told to forget it a moment ago, pass that on.
     private static boolean introduced(
             StepContext context, Step.Member peer, Step.Member node, Map<Step.Member, Long> askedNs)
             throws NodeException, Failure.StepFailed {
@@ -329,8 +329,8 @@ final class StepRunner {
                 });
     }
 
-    /// {@return why a member that counts as up did not answer, null when all did. If it still knows the leaving node,
-    /// its gossip would bring that back}
+    /// {@return why a member that counts as up did not answer, null when all did. If it still knows
+    /// the leaving node, its gossip would bring that back}
     private static @Nullable String silence(ClusterSnapshot snapshot, Step.Member leaving) {
         for (ClusterNode node : snapshot.topology().nodes()) {
             var silence = snapshot.silence(node.address());

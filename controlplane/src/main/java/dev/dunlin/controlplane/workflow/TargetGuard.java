@@ -10,7 +10,8 @@ import dev.dunlin.controlplane.topology.HostPort;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Stops a running migration before its target loses keys; see [MigrationTarget]. A Redis target does not protect itself.
+/// Stops a running migration before its target loses keys; see [MigrationTarget]. A Redis target
+/// does not protect itself.
 ///
 /// Thread: that of the workflow.
 final class TargetGuard {

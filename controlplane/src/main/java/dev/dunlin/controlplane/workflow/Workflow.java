@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// CANCELLED  -> RUNNING                          (retry)
 /// ```
 ///
-/// Thread: its own virtual thread runs it; any thread may read its status, wait for a change, or ask it to stop.
+/// Thread: its own virtual thread runs it; any thread may read its status, wait for a change, or
+/// ask it to stop.
 public final class Workflow {
     /// The state of a workflow.
     public enum State {

@@ -37,7 +37,8 @@ public final class WorkflowRunner implements AutoCloseable {
     private long lastNumber;
     private boolean closed;
 
-    /// Reads the journals. Nothing runs until [#resume] or [#start], and then on threads of `threadFactory`.
+    /// Reads the journals. Nothing runs until [#resume] or [#start], and then on threads of
+    /// `threadFactory`.
     public WorkflowRunner(
             WorkflowStore store,
             NodeClient client,
@@ -123,7 +124,8 @@ public final class WorkflowRunner implements AutoCloseable {
 
     /// {@return the workflow that runs this plan, already under way}
     ///
-    /// If `requestId` was seen before, this is the workflow that it started then. Throws [Refused] while another one is running.
+    /// If `requestId` was seen before, this is the workflow that it started then. Throws [Refused]
+    /// while another one is running.
     public synchronized Workflow start(
             Plan plan, String requestId, String reason, int slotsPerSecondMax)
             throws Refused, IOException {
@@ -232,7 +234,8 @@ public final class WorkflowRunner implements AutoCloseable {
         return workflow;
     }
 
-    /// Throws [Refused] while a workflow is running: the next change has to be planned for the cluster that this one leaves.
+    /// Throws [Refused] while a workflow is running: the next change has to be planned for the
+    /// cluster that this one leaves.
     synchronized void requireIdle() throws Refused {
         if (closed) {
             throw new Refused(

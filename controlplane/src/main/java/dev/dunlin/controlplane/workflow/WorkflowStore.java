@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
 ///   1a2b3c4d {"record":"stateChanged", "state":"SUCCEEDED", ...}
 /// ```
 ///
-/// A record is on disk (fsync) when [#append] returns. A crash can cut off only the last line. Such a line is dropped: what it
-/// says had not been promised to anyone, and each step can be run again.
+/// A record is on disk (fsync) when [#append] returns. A crash can cut off only the last line. Such
+/// a line is dropped: what it says had not been promised to anyone, and each step can be run again.
 ///
 /// Thread: any; one process at a time holds the directory by a lock file.
 public final class WorkflowStore implements Closeable {
@@ -150,7 +150,8 @@ public final class WorkflowStore implements Closeable {
 
     /// Writes one record and waits until the disk has it.
     ///
-    /// One at a time: a workflow's own thread and someone who cancels it write to the same file, and each looks for its end.
+    /// One at a time: a workflow's own thread and someone who cancels it write to the same file,
+    /// and each looks for its end.
     public synchronized void append(String id, Entry entry) throws IOException {
         beforeAppend.run();
         String json = JournalCodec.write(entry);
@@ -179,7 +180,8 @@ public final class WorkflowStore implements Closeable {
         afterAppend.run();
     }
 
-    /// {@return where the next record goes: after the last complete line, in place of an incomplete one that a crash has left}
+    /// {@return where the next record goes: after the last complete line, in place of an incomplete
+    /// one that a crash has left}
     private static long endOfLastLine(FileChannel channel) throws IOException {
         long end = channel.size();
         var one = ByteBuffer.allocate(1);
