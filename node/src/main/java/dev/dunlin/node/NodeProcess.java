@@ -116,7 +116,7 @@ final class NodeProcess {
 
     /// On the node's loop. A node inside a test does not do this, because it does not own the process.
     private static void trimHeap(Node node, HeapTrim trim) {
-        trim.tick(node.clockMs(), node.heap());
+        trim.tick(node.steadyMs(), node.heap());
         node.after(1000, () -> trimHeap(node, trim));
     }
 

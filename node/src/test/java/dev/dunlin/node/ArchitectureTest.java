@@ -169,7 +169,7 @@ class ArchitectureTest {
                     "java.time.Instant.now",
                     ROOT + ".command.NodeServices.exactTime",
                     ROOT + ".loop.NodeLoop.unixMs",
-                    ROOT + ".command.CommandContext.nowMs");
+                    ROOT + ".command.CommandContext.unixMs");
 
     /// Who needs dates: for the time at which commands run and keys expire, or to show them to people.
     private static final Set<String> DATED =
@@ -222,8 +222,8 @@ class ArchitectureTest {
                                                             + "."
                                                             + access.getName())))
                     .because(
-                            "a clock that is set must not end links, waits or elections: use NodeLoop.nowMs or"
-                                    + " CommandContext.clockMs");
+                            "a clock that is set must not end links, waits or elections: use NodeLoop.steadyMs or"
+                                    + " CommandContext.steadyMs");
 
     private static boolean isRead(JavaField directive) {
         return directive.getAccessesToSelf().stream()

@@ -58,17 +58,18 @@ public final class DenialLog {
                 + entry.event.user.length();
     }
 
-    public void add(Event event, String client, long nowMs, long unixMs, long entriesMax) {
+    public void add(Event event, String client, long steadyMs, long unixMs, long entriesMax) {
         counts.merge(event.reason, 1L, Long::sum);
         Entry same =
                 entries.stream()
                         .limit(SAME_ENTRIES_MAX)
                         .filter(entry ->
-                                entry.event.equals(event) && nowMs - entry.updatedMs <= SAME_MS_MAX)
+                                entry.event.equals(event)
+                                        && steadyMs - entry.updatedMs <= SAME_MS_MAX)
                         .findFirst()
                         .orElse(null);
         if (same == null) {
-            entries.addFirst(new Entry(nextId++, event, 1, client, unixMs, unixMs, nowMs));
+            entries.addFirst(new Entry(nextId++, event, 1, client, unixMs, unixMs, steadyMs));
         } else {
             entries.remove(same);
             heap.release(heapBytes(same));
@@ -80,7 +81,7 @@ public final class DenialLog {
                             client,
                             same.createdUnixMs,
                             unixMs,
-                            nowMs));
+                            steadyMs));
         }
         heap.charge(heapBytes(entries.getFirst()));
         while (entries.size() > Math.min(entriesMax, ENTRIES_MAX) || heap.shouldShrink()) {

@@ -92,7 +92,7 @@ final class Admission {
                             processor,
                             new ClientSocket(channel, tls, unixSocket),
                             strangers,
-                            loop.nowMs());
+                            loop.steadyMs());
             registry.add(connection.client());
             channel.pipeline().addLast(connection);
             if (tls != null) {

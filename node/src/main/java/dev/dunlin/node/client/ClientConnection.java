@@ -85,19 +85,19 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
             CommandProcessor processor,
             ClientSocket socket,
             StrangerRoom strangers,
-            long nowMs) {
+            long steadyMs) {
         this.registry = registry;
         this.processor = processor;
         this.socket = socket;
         this.channel = socket.channel();
         this.strangers = strangers;
-        this.activeAtMs = nowMs;
+        this.activeAtMs = steadyMs;
         this.replies = new OutgoingReplies(channel);
         this.client =
                 new Client(
                         registry.nextId(),
                         this,
-                        nowMs,
+                        steadyMs,
                         !processor.requiresAuthentication(),
                         registry.openAccount());
     }
@@ -119,7 +119,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        activeAtMs = processor.nowMs();
+        activeAtMs = processor.steadyMs();
         holdAsStranger(isStranger() && !closed ? client.memoryBytes() : 0);
     }
 
@@ -142,7 +142,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
             return 0;
         }
         return Math.min(
-                processor.nowMs() - activeAtMs,
+                processor.steadyMs() - activeAtMs,
                 outputBufferBytes() > 0 ? takesNothingMs() : Long.MAX_VALUE);
     }
 
@@ -230,7 +230,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         ReplicaSession session = replicaSession;
         PrimaryFeed feed = session == null ? null : session.feed();
         if (feed != null) {
-            feed.progress().onHeard(processor.nowMs());
+            feed.progress().onHeard(processor.steadyMs());
         }
     }
 
@@ -431,7 +431,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
             return false;
         }
         awaitsSending = false;
-        activeAtMs = processor.nowMs();
+        activeAtMs = processor.steadyMs();
         vouchedAsPrimary = false;
         if (closed) {
             replies.drop();
@@ -460,7 +460,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
             return closed;
         }
         long pending = outputBufferBytes() + moreBytes;
-        if (replies.exceeds(processor.outputLimit(client), pending, processor.nowMs())) {
+        if (replies.exceeds(processor.outputLimit(client), pending, processor.steadyMs())) {
             processor.outputBufferOverrun(client, pending);
             close();
         }
@@ -645,6 +645,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
     @Override
     public long takesNothingMs() {
-        return replies.takesNothingMs(processor.nowMs());
+        return replies.takesNothingMs(processor.steadyMs());
     }
 }

@@ -72,7 +72,7 @@ public final class ClientMemory {
     private final Settings settings;
     private final long bytesMax;
     private final KeyspaceStats stats;
-    private final LongSupplier nowMs;
+    private final LongSupplier steadyMs;
     private long limitBytes;
     private long measuredBytes;
     private long grownBytes;
@@ -82,21 +82,21 @@ public final class ClientMemory {
     private boolean crowded;
 
     /// @param bytesMax the node's share for the buffers of all clients
-    /// @param nowMs the loop's clock
+    /// @param steadyMs the loop's clock
     /// @param heap the node's account
     public ClientMemory(
             ClientRegistry registry,
             Settings settings,
             long bytesMax,
             KeyspaceStats stats,
-            LongSupplier nowMs,
+            LongSupplier steadyMs,
             HeapAccount heap) {
         this.heap = heap;
         this.registry = registry;
         this.settings = settings;
         this.bytesMax = bytesMax;
         this.stats = stats;
-        this.nowMs = nowMs;
+        this.steadyMs = steadyMs;
         settings.onChange(this::configure, Directives.MAX_MEMORY, Directives.MAX_MEMORY_CLIENTS);
         configure();
     }
@@ -285,7 +285,7 @@ public final class ClientMemory {
         LOG.info(
                 "client evicted reason=\"{}\" client=\"{}\"",
                 reason,
-                ClientLine.describe(client, nowMs.getAsLong()));
+                ClientLine.describe(client, steadyMs.getAsLong()));
         stats.evictedClients++;
         client.link().close();
     }

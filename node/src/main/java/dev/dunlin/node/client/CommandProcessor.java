@@ -473,9 +473,9 @@ public final class CommandProcessor {
         return safety;
     }
 
-    /// {@return Unix time in milliseconds}
-    long nowMs() {
-        return loop.nowMs();
+    /// {@return the steady clock at the start of this turn}
+    long steadyMs() {
+        return loop.steadyMs();
     }
 
     boolean requiresAuthentication() {
@@ -532,7 +532,7 @@ public final class CommandProcessor {
 
     /// A reply has to wait until the node is sure that it still is the primary.
     void waitsForLease() {
-        stats.leaseWaits.begin(nowMs());
+        stats.leaseWaits.begin(steadyMs());
     }
 
     ClientMemory memory() {

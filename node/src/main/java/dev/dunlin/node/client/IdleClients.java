@@ -24,13 +24,13 @@ public final class IdleClients {
         this.monitors = monitors;
     }
 
-    public void tick(long nowMs) {
+    public void tick(long steadyMs) {
         long timeoutMs = settings.get(NetworkDirectives.TIMEOUT) * 1000L;
-        long sinceLookMs = nowMs - lookedAtMs;
+        long sinceLookMs = steadyMs - lookedAtMs;
         if (timeoutMs == 0 || sinceLookMs < LOOK_INTERVAL_MS) {
             return;
         }
-        lookedAtMs = nowMs;
+        lookedAtMs = steadyMs;
         if (sinceLookMs > 2 * LOOK_INTERVAL_MS) {
             // The loop was held up, and has yet to read what clients have sent meanwhile.
             return;

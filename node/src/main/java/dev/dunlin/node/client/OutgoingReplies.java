@@ -118,12 +118,12 @@ final class OutgoingReplies {
     }
 
     /// {@return whether `bytes` of pending replies are above the hard limit, or have been above the soft limit for too long}
-    boolean exceeds(BufferLimits.Limit limit, long bytes, long nowMs) {
-        return watch.exceeds(limit, bytes, nowMs);
+    boolean exceeds(BufferLimits.Limit limit, long bytes, long steadyMs) {
+        return watch.exceeds(limit, bytes, steadyMs);
     }
 
     /// {@return for how many milliseconds the client has taken nothing although something was sent to it; 0 when nothing is pending}
-    long takesNothingMs(long nowMs) {
+    long takesNothingMs(long steadyMs) {
         long[] waitingBytes = new long[1];
         ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
         if (pending != null) {
@@ -136,6 +136,6 @@ final class OutgoingReplies {
                 throw Invariant.broken("looking at a buffer does not fail", e);
             }
         }
-        return waitingBytes[0] == 0 ? 0 : watch.sameForMs(writtenBytes - waitingBytes[0], nowMs);
+        return waitingBytes[0] == 0 ? 0 : watch.sameForMs(writtenBytes - waitingBytes[0], steadyMs);
     }
 }

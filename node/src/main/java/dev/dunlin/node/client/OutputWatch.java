@@ -13,7 +13,7 @@ import dev.dunlin.node.config.BufferLimits;
 final class OutputWatch {
     private static final long BELOW = -1;
 
-    /// When the client went above its soft limit, as Unix time in milliseconds.
+    /// When the client went above its soft limit, by the steady clock.
     private long overSoftSinceMs = BELOW;
 
     private long lastTakenBytes = Long.MIN_VALUE;
@@ -21,18 +21,18 @@ final class OutputWatch {
 
     /// {@return for how many milliseconds `takenBytes`, the total that the client has taken, has not
     /// changed} Counts from the first call with this total.
-    long sameForMs(long takenBytes, long nowMs) {
+    long sameForMs(long takenBytes, long steadyMs) {
         // With TLS the total seems to fall when more waits, because records are longer than their
         // content.
         if (takenBytes > lastTakenBytes) {
-            takenSinceMs = nowMs;
+            takenSinceMs = steadyMs;
         }
         lastTakenBytes = takenBytes;
-        return nowMs - takenSinceMs;
+        return steadyMs - takenSinceMs;
     }
 
     /// {@return whether a client for which this many bytes are waiting must be disconnected}
-    boolean exceeds(BufferLimits.Limit limit, long pendingBytes, long nowMs) {
+    boolean exceeds(BufferLimits.Limit limit, long pendingBytes, long steadyMs) {
         if (limit.hardBytes() > 0 && pendingBytes > limit.hardBytes()) {
             return true;
         }
@@ -41,8 +41,8 @@ final class OutputWatch {
             return false;
         }
         if (overSoftSinceMs == BELOW) {
-            overSoftSinceMs = nowMs;
+            overSoftSinceMs = steadyMs;
         }
-        return nowMs - overSoftSinceMs > limit.softSeconds() * 1000L;
+        return steadyMs - overSoftSinceMs > limit.softSeconds() * 1000L;
     }
 }

@@ -35,13 +35,13 @@ public final class AnnouncedIp {
     }
 
     private final Lookup lookup;
-    private final LongSupplier clockMs;
+    private final LongSupplier steadyMs;
     private final Pause pause;
 
-    /// @param clockMs a monotonic clock, in milliseconds
-    public AnnouncedIp(Lookup lookup, LongSupplier clockMs, Pause pause) {
+    /// @param steadyMs a monotonic clock, in milliseconds
+    public AnnouncedIp(Lookup lookup, LongSupplier steadyMs, Pause pause) {
         this.lookup = lookup;
-        this.clockMs = clockMs;
+        this.steadyMs = steadyMs;
         this.pause = pause;
     }
 
@@ -65,14 +65,14 @@ public final class AnnouncedIp {
         if (isPlain(announced)) {
             return announced;
         }
-        long deadlineMs = clockMs.getAsLong() + PATIENCE_MS;
+        long deadlineMs = steadyMs.getAsLong() + PATIENCE_MS;
         for (int tries = 0; ; tries++) {
             try {
                 String ip = withoutScope(lookup.find(announced).getHostAddress());
                 LOG.info("announcing ip={} of name={}", ip, announced);
                 return ip;
             } catch (UnknownHostException e) {
-                if (clockMs.getAsLong() >= deadlineMs) {
+                if (steadyMs.getAsLong() >= deadlineMs) {
                     throw new IOException(
                             "cluster-announce-ip "
                                     + announced

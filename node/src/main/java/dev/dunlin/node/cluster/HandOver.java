@@ -69,16 +69,16 @@ public final class HandOver {
 
     /// @param writtenOffset offset that a replica must have reached to count as in sync
     /// @param untilMs when the node shuts down in any case
-    public void begin(long writtenOffset, long nowMs, long untilMs) {
+    public void begin(long writtenOffset, long steadyMs, long untilMs) {
         tried.clear();
         offset = writtenOffset;
         deadlineMs = untilMs;
-        search(nowMs);
+        search(steadyMs);
     }
 
-    private void search(long nowMs) {
+    private void search(long steadyMs) {
         state = State.SYNCING;
-        limitMs = nowMs + SYNC_MS_MAX;
+        limitMs = steadyMs + SYNC_MS_MAX;
     }
 
     void end() {
@@ -86,7 +86,7 @@ public final class HandOver {
     }
 
     /// Decides what to do next. Called at each tick.
-    public Step next(ClusterView view, Collection<ReplicaProgress> replicas, long nowMs) {
+    public Step next(ClusterView view, Collection<ReplicaProgress> replicas, long steadyMs) {
         if (state == State.IDLE) {
             return WAIT;
         }
@@ -94,16 +94,16 @@ public final class HandOver {
             end();
             return new Step.Done();
         }
-        if (nowMs >= deadlineMs) {
+        if (steadyMs >= deadlineMs) {
             return giveUp("the time for the shutdown is up");
         }
-        if (state == State.ASKED && nowMs >= limitMs) {
-            search(nowMs);
+        if (state == State.ASKED && steadyMs >= limitMs) {
+            search(steadyMs);
         }
-        return state == State.SYNCING ? choose(view, replicas, nowMs) : WAIT;
+        return state == State.SYNCING ? choose(view, replicas, steadyMs) : WAIT;
     }
 
-    private Step choose(ClusterView view, Collection<ReplicaProgress> replicas, long nowMs) {
+    private Step choose(ClusterView view, Collection<ReplicaProgress> replicas, long steadyMs) {
         NodeView best = null;
         long bestOffset = offset - 1;
         boolean hope = false;
@@ -124,7 +124,7 @@ public final class HandOver {
             state = State.ASKING;
             return new Step.Ask(best);
         }
-        if (hope && nowMs < limitMs) {
+        if (hope && steadyMs < limitMs) {
             return WAIT;
         }
         return giveUp(hope ? "no replica is in sync" : "there is no replica that could take over");
@@ -156,16 +156,16 @@ public final class HandOver {
     /// The replica that was asked has answered.
     ///
     /// @param accepted whether it takes over
-    public void answered(NodeId replica, boolean accepted, long nowMs) {
+    public void answered(NodeId replica, boolean accepted, long steadyMs) {
         if (state != State.ASKING) {
             return;
         }
         tried.add(replica);
         if (accepted) {
             state = State.ASKED;
-            limitMs = nowMs + ROLE_MS_MAX;
+            limitMs = steadyMs + ROLE_MS_MAX;
         } else {
-            search(nowMs);
+            search(steadyMs);
         }
     }
 }

@@ -49,32 +49,32 @@ public final class SlotHandOver {
     /// Starts if there is anything to hand over.
     ///
     /// @return whether it has started, so that [#check] must be called at each tick
-    public boolean begin(long nowMs, long deadlineMs) {
+    public boolean begin(long steadyMs, long deadlineMs) {
         ClusterMember member = seat.get();
-        if (member == null || !HandOver.isDue(member.view()) || nowMs >= deadlineMs) {
+        if (member == null || !HandOver.isDue(member.view()) || steadyMs >= deadlineMs) {
             return false;
         }
-        beganMs = nowMs;
-        rules.begin(replication.log().offset(), nowMs, deadlineMs);
+        beganMs = steadyMs;
+        rules.begin(replication.log().offset(), steadyMs, deadlineMs);
         replication.requestAcks();
         replication.endOfTurn();
         return true;
     }
 
     /// Does what is due. Called at each tick.
-    public End check(long nowMs) {
+    public End check(long steadyMs) {
         ClusterMember member = seat.get();
         if (member == null || !rules.isUnderWay()) {
             return End.KEPT;
         }
-        return switch (rules.next(member.view(), replication.acks().replicas(), nowMs)) {
+        return switch (rules.next(member.view(), replication.acks().replicas(), steadyMs)) {
             case HandOver.Step.Wait _ -> End.UNDER_WAY;
             case HandOver.Step.Ask(NodeView replica) -> {
                 ask(replica);
                 yield End.UNDER_WAY;
             }
             case HandOver.Step.Done _ -> {
-                LOG.info("slots handed over ms={}", nowMs - beganMs);
+                LOG.info("slots handed over ms={}", steadyMs - beganMs);
                 yield End.HANDED_OVER;
             }
             case HandOver.Step.GiveUp(String reason) -> {
@@ -102,7 +102,7 @@ public final class SlotHandOver {
                                 replica.id(),
                                 refusal);
                     }
-                    rules.answered(replica.id(), refusal == null, loop.nowMs());
+                    rules.answered(replica.id(), refusal == null, loop.steadyMs());
                 });
     }
 

@@ -183,9 +183,9 @@ public final class AccessControl {
     private void note(Client client, DenialLog.Event event) {
         log.add(
                 event,
-                ClientLine.describe(client.sender(), ctx.clockMs()),
-                ctx.clockMs(),
-                ctx.nowMs(),
+                ClientLine.describe(client.sender(), ctx.steadyMs()),
+                ctx.steadyMs(),
+                ctx.unixMs(),
                 ctx.services().settings().get(AccessDirectives.ACL_LOG_MAX_LEN));
     }
 

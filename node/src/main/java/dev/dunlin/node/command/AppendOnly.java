@@ -41,5 +41,5 @@ public interface AppendOnly {
     }
 
     /// {@return the facts that INFO shows}
-    InfoFacts.Aof facts(long nowMs);
+    InfoFacts.Aof facts(long steadyMs);
 }

@@ -54,17 +54,18 @@ public final class Client {
     private long logOffset;
 
     /// A client that is a part of the node, such as its primary or a script, and so has no share in the node's account.
-    public Client(long id, ClientLink link, long nowMs, boolean authenticated) {
-        this(id, link, nowMs, authenticated, HeapAccount.ofNode());
+    public Client(long id, ClientLink link, long steadyMs, boolean authenticated) {
+        this(id, link, steadyMs, authenticated, HeapAccount.ofNode());
     }
 
     /// @param heap a new account
-    public Client(long id, ClientLink link, long nowMs, boolean authenticated, HeapAccount heap) {
+    public Client(
+            long id, ClientLink link, long steadyMs, boolean authenticated, HeapAccount heap) {
         this.heap = heap;
         this.id = id;
         this.link = link;
-        this.createdAtMs = nowMs;
-        this.lastCommandAtMs = nowMs;
+        this.createdAtMs = steadyMs;
+        this.lastCommandAtMs = steadyMs;
         this.authenticated = authenticated;
     }
 
@@ -97,9 +98,9 @@ public final class Client {
     }
 
     /// @param command null when there is no command of that name
-    public void commandStarted(@Nullable Command command, long nowMs) {
+    public void commandStarted(@Nullable Command command, long steadyMs) {
         lastCommand = command;
-        lastCommandAtMs = nowMs;
+        lastCommandAtMs = steadyMs;
     }
 
     public int database() {

@@ -9,14 +9,14 @@ public final class ClientLine {
     private ClientLine() {}
 
     /// {@return the line as it is logged, without the line end}
-    public static String describe(Client client, long nowMs) {
+    public static String describe(Client client, long steadyMs) {
         var text = new StringBuilder();
-        append(text, client, nowMs);
+        append(text, client, steadyMs);
         return text.toString().strip();
     }
 
     /// Appends the line, including its line end.
-    public static void append(StringBuilder text, Client client, long nowMs) {
+    public static void append(StringBuilder text, Client client, long steadyMs) {
         ClientLink link = client.link();
         Transaction transaction = client.transaction();
         Command command = client.lastCommand();
@@ -27,8 +27,8 @@ public final class ClientLine {
         field(text, "laddr", link.localAddress());
         field(text, "fd", link.descriptor());
         field(text, "name", client.name());
-        field(text, "age", seconds(nowMs - client.createdAtMs()));
-        field(text, "idle", seconds(nowMs - client.lastCommandAtMs()));
+        field(text, "age", seconds(steadyMs - client.createdAtMs()));
+        field(text, "idle", seconds(steadyMs - client.lastCommandAtMs()));
         field(text, "flags", flags(client));
         field(text, "capa", client.followsRedirects() ? "r" : "");
         field(text, "db", client.database());

@@ -71,7 +71,7 @@ public final class CommandContext {
     private @Nullable CommandRunner runner;
     private Client client;
     private Database database;
-    private long nowMs;
+    private long unixMs;
 
     /// Changes since the node's start. A command that has raised this number is logged.
     private long dirty;
@@ -298,7 +298,7 @@ public final class CommandContext {
     public void enter(Client asking, long timeMs) {
         client = asking;
         database = keyspace.database(asking.database());
-        nowMs = timeMs;
+        unixMs = timeMs;
     }
 
     public void runner(CommandRunner newRunner) {
@@ -348,13 +348,13 @@ public final class CommandContext {
     }
 
     /// {@return Unix time in milliseconds, for dates such as when a key expires; it does not change during a command or a transaction}
-    public long nowMs() {
-        return nowMs;
+    public long unixMs() {
+        return unixMs;
     }
 
-    /// {@return the time for durations and deadlines; see [NodeServices#clockMs]}
-    public long clockMs() {
-        return services.clockMs();
+    /// {@return the time for durations and deadlines; see [NodeServices#steadyMs]}
+    public long steadyMs() {
+        return services.steadyMs();
     }
 
     public Effects effects() {
@@ -532,7 +532,7 @@ public final class CommandContext {
     /// {@return whether the entry has an expiry that has passed}
     public boolean isExpired(int ref) {
         long entry = entry(ref);
-        return Entry.expires(entry) && nowMs > Entry.expireAtMs(entry);
+        return Entry.expires(entry) && unixMs > Entry.expireAtMs(entry);
     }
 
     /// {@return whether an entry does not exist for the client, because it has expired}

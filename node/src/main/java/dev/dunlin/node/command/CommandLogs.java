@@ -75,22 +75,22 @@ final class CommandLogs {
         return movedBytes + (long) FRAME_BYTES_MAX * (arguments + 1) >= movedBytesMin;
     }
 
-    void addSlow(Client client, Command command, Args args, long spentNs, long nowMs) {
+    void addSlow(Client client, Command command, Args args, long spentNs, long unixMs) {
         if (spentNs >= slowNs) {
-            add(Kind.SLOW, client, command, args, TimeUnit.NANOSECONDS.toMicros(spentNs), nowMs);
+            add(Kind.SLOW, client, command, args, TimeUnit.NANOSECONDS.toMicros(spentNs), unixMs);
         }
     }
 
     /// Notes the command if its request or its reply is large indeed.
-    void addLarge(Client client, Command command, Args args, long replyBytes, long nowMs) {
+    void addLarge(Client client, Command command, Args args, long replyBytes, long unixMs) {
         // What a script asks for does not come over the network.
         long requestBytes = client.isScript() ? 0 : requestBytes(args);
         if (requestBytes >= requestBytesMin) {
-            add(Kind.LARGE_REQUEST, client, command, args, requestBytes, nowMs);
+            add(Kind.LARGE_REQUEST, client, command, args, requestBytes, unixMs);
         }
         long sentBytes = client.wantsNoReply() ? 0 : replyBytes;
         if (sentBytes >= replyBytesMin) {
-            add(Kind.LARGE_REPLY, client, command, args, sentBytes, nowMs);
+            add(Kind.LARGE_REPLY, client, command, args, sentBytes, unixMs);
         }
     }
 
@@ -103,7 +103,8 @@ final class CommandLogs {
         return bytes;
     }
 
-    private void add(Kind kind, Client client, Command command, Args args, long value, long nowMs) {
+    private void add(
+            Kind kind, Client client, Command command, Args args, long value, long unixMs) {
         ClientWait wait = client.blocked();
         boolean runsAgain = wait != null && wait.runsAgain();
         if (command.has(Flag.SKIP_SLOWLOG) || runsAgain) {
@@ -113,7 +114,7 @@ final class CommandLogs {
         observation
                 .log(kind)
                 .add(
-                        nowMs / 1000,
+                        unixMs / 1000,
                         value,
                         cut(command, args),
                         sender.link().peerAddress(),

@@ -123,10 +123,10 @@ public final class CommandRunner {
     /// @param row the row of the command's name if the caller has looked it up already, else null
     /// @return false when the command must wait; it has not replied, and the caller must run it again later
     public boolean run(
-            Client client, @Nullable Command row, Args args, long nowMs, ReplyWriter reply) {
+            Client client, @Nullable Command row, Args args, long unixMs, ReplyWriter reply) {
         boolean silent = client.wantsNoReply();
         wantedReplies = reply.mark();
-        boolean done = check(client, row, args, nowMs, reply);
+        boolean done = check(client, row, args, unixMs, reply);
         if (silent && client.wantsNoReply()) {
             reply.rewind(wantedReplies);
         }
@@ -145,15 +145,15 @@ public final class CommandRunner {
     }
 
     private boolean check(
-            Client client, @Nullable Command row, Args args, long nowMs, ReplyWriter reply) {
-        ctx.enter(client, nowMs);
+            Client client, @Nullable Command row, Args args, long unixMs, ReplyWriter reply) {
+        ctx.enter(client, unixMs);
         Command command =
                 row != null
                         ? row
                         : client.fromPrimary()
                                 ? table.findLogged(args)
                                 : table.find(args.address(0), args.bytes(0));
-        client.commandStarted(command, ctx.clockMs());
+        client.commandStarted(command, ctx.steadyMs());
         RespError refusal = null;
         if (command == null
                 && (args.is(0, "post") || args.is(0, "host:"))
@@ -172,7 +172,7 @@ public final class CommandRunner {
                                 command.name().toUpperCase(java.util.Locale.ROOT));
             } else {
                 command = subcommand;
-                client.commandStarted(command, ctx.clockMs());
+                client.commandStarted(command, ctx.steadyMs());
             }
         }
         if (refusal == null && command != null) {
@@ -232,7 +232,7 @@ public final class CommandRunner {
             client.asking(false);
         }
         if (ctx.blockedKeys().hasReady() && !inTransaction) {
-            ctx.blockedKeys().serve(ctx, this, nowMs);
+            ctx.blockedKeys().serve(ctx, this, unixMs);
         }
         return true;
     }
@@ -294,15 +294,15 @@ public final class CommandRunner {
 
     /// Looks after clients that are blocked on keys; called at each tick. Serves those whose keys have changed without a command,
     /// because they have expired. Redirects those whose slots this node does not serve any more, and refuses those that have lost the right.
-    public void checkBlocked(long nowMs) {
+    public void checkBlocked(long unixMs) {
         if (ctx.blockedKeys().hasReady()) {
-            ctx.blockedKeys().serve(ctx, this, nowMs);
+            ctx.blockedKeys().serve(ctx, this, unixMs);
         }
         if (!ctx.blockedKeys().isEmpty()) {
             ctx.blockedKeys()
                     .redirect(
                             ctx,
-                            nowMs,
+                            unixMs,
                             (client, command, args) -> {
                                 RespError refusal = guards.refusal(ctx, client, command, args);
                                 return refusal != null && END_A_WAIT.contains(refusal.prefix())
@@ -327,7 +327,7 @@ public final class CommandRunner {
         long dirtyBefore = ctx.dirty();
         long mark = reply.mark();
         boolean alone = inTransaction;
-        long startNs = timing.starting(command, alone, ctx.nowMs());
+        long startNs = timing.starting(command, alone, ctx.unixMs());
         ctx.starting(command);
         try {
             if (args.isLong() || heapOverfull || ctx.replicaKeys().isFull()) {
@@ -376,9 +376,9 @@ public final class CommandRunner {
             if (client.tracker() != null) {
                 ctx.track(command, args);
             }
-            timing.ended(client, command, args, alone, startNs, reply, mark, ctx.nowMs());
+            timing.ended(client, command, args, alone, startNs, reply, mark, ctx.unixMs());
             if (!again && !ctx.monitors().isEmpty()) {
-                ctx.monitors().show(client, command, args, ctx.nowMs());
+                ctx.monitors().show(client, command, args, ctx.unixMs());
             }
         } finally {
             // The data has changed, whatever happens to those who only watch.
@@ -537,17 +537,17 @@ public final class CommandRunner {
     }
 
     /// Runs a command of another client in the middle of a script.
-    public boolean runBeside(Client client, Args args, long nowMs, ReplyWriter reply) {
+    public boolean runBeside(Client client, Args args, long unixMs, ReplyWriter reply) {
         Client scripts = ctx.client();
-        long scriptsNowMs = ctx.nowMs();
+        long scriptsUnixMs = ctx.unixMs();
         long scriptsReplies = wantedReplies;
         boolean overfull = heapOverfull;
         // SCRIPT KILL and SHUTDOWN must still work.
         heapOverfull = false;
         try {
-            return run(client, null, args, nowMs, reply);
+            return run(client, null, args, unixMs, reply);
         } finally {
-            ctx.enter(scripts, scriptsNowMs);
+            ctx.enter(scripts, scriptsUnixMs);
             wantedReplies = scriptsReplies;
             heapOverfull = overfull;
         }

@@ -85,8 +85,8 @@ public final class CommandTiming {
     }
 
     /// Called when the arguments of the commands that have run are about to be released.
-    public void groupEnded(long nowMs) {
-        endGroup(nowMs);
+    public void groupEnded(long unixMs) {
+        endGroup(unixMs);
     }
 
     /// Called when a batch has ended. Commands that run after it are not timed.
@@ -98,11 +98,11 @@ public final class CommandTiming {
     ///
     /// @param alone whether the command must be timed alone
     /// @return the `startNs` for [#ended]
-    long starting(Command command, boolean alone, long nowMs) {
+    long starting(Command command, boolean alone, long unixMs) {
         if (!inBatch || sharesClock(command, alone)) {
             return 0;
         }
-        endGroup(nowMs);
+        endGroup(unixMs);
         return markNs;
     }
 
@@ -122,14 +122,14 @@ public final class CommandTiming {
             long startNs,
             ReplyWriter reply,
             long mark,
-            long nowMs) {
+            long unixMs) {
         if (!inBatch) {
             return;
         }
         // When the reply has filled a buffer, the difference is much larger than its size.
         long bytes = reply.mark() - mark + args.span();
         if (logs.mayBeLarge(bytes, args.count())) {
-            logs.addLarge(client, command, args, reply.bytesSince(mark), nowMs);
+            logs.addLarge(client, command, args, reply.bytesSince(mark), unixMs);
         }
         if (!sharesClock(command, alone)) {
             markNs = clockNs.getAsLong();
@@ -138,7 +138,7 @@ public final class CommandTiming {
             if (!alone) {
                 observation.loop().commandsRan(spentNs);
             }
-            note(client, command, args, spentNs, nowMs);
+            note(client, command, args, spentNs, unixMs);
             return;
         }
         group[grouped++] = command;
@@ -149,11 +149,11 @@ public final class CommandTiming {
             heaviest.bind(args);
         }
         if (grouped == GROUP_MAX) {
-            endGroup(nowMs);
+            endGroup(unixMs);
         }
     }
 
-    private void endGroup(long nowMs) {
+    private void endGroup(long unixMs) {
         if (grouped == 0) {
             return;
         }
@@ -171,22 +171,22 @@ public final class CommandTiming {
         Command slowest = heaviestCommand;
         Client client = heaviestClient;
         if (slowest != null && client != null) {
-            note(client, slowest, heaviest, spentNs, nowMs);
+            note(client, slowest, heaviest, spentNs, unixMs);
         }
         markNs = now;
         grouped = 0;
         heaviestBytes = -1;
     }
 
-    private void note(Client client, Command command, Args args, long spentNs, long nowMs) {
+    private void note(Client client, Command command, Args args, long spentNs, long unixMs) {
         if (spentNs >= latencyNs) {
             observation
                     .latency()
                     .add(
                             command.has(Flag.FAST) ? "fast-command" : "command",
-                            nowMs / 1000,
+                            unixMs / 1000,
                             TimeUnit.NANOSECONDS.toMillis(spentNs));
         }
-        logs.addSlow(client, command, args, spentNs, nowMs);
+        logs.addSlow(client, command, args, spentNs, unixMs);
     }
 }

@@ -26,27 +26,27 @@ public final class ExpiryTime {
     ///
     /// @param command name for the error text
     /// @throws CommandException when the amount is not an integer, not positive, or too large to count in milliseconds
-    public static long parse(Args args, int unit, int amount, long nowMs, String command) {
+    public static long parse(Args args, int unit, int amount, long unixMs, String command) {
         boolean seconds = args.is(unit, "ex") || args.is(unit, "exat");
         boolean relative = args.is(unit, "ex") || args.is(unit, "px");
-        return at(args, amount, seconds, relative, nowMs, command);
+        return at(args, amount, seconds, relative, unixMs, command);
     }
 
     /// {@return Unix time in milliseconds}
     ///
     /// @throws CommandException when the amount is not an integer, not positive, or too large to count in milliseconds
     public static long at(
-            Args args, int amount, boolean seconds, boolean relative, long nowMs, String command) {
+            Args args, int amount, boolean seconds, boolean relative, long unixMs, String command) {
         long value = args.longAt(amount);
         if (value <= 0 || (seconds && value > Long.MAX_VALUE / 1000)) {
             throw new CommandException(RespError.invalidExpire(command));
         }
         long ms = seconds ? value * 1000 : value;
         if (relative) {
-            if (ms > Long.MAX_VALUE - nowMs) {
+            if (ms > Long.MAX_VALUE - unixMs) {
                 throw new CommandException(RespError.invalidExpire(command));
             }
-            ms += nowMs;
+            ms += unixMs;
         }
         return ms;
     }

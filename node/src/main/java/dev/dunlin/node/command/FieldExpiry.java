@@ -44,23 +44,23 @@ public final class FieldExpiry {
         if (ctx.seesExpired()) {
             return ctx.values().hashes().open(database, slot, ref, keyHash);
         }
-        long nowMs = ctx.nowMs();
+        long unixMs = ctx.unixMs();
         int left = ref;
-        if (ctx.mayDeleteExpired() && isDue(ctx, ref, nowMs)) {
+        if (ctx.mayDeleteExpired() && isDue(ctx, ref, unixMs)) {
             var gone = new ArrayList<byte[]>();
             byte[] key = args.copy(argument);
-            left = remove(ctx, database, slot, ref, keyHash, nowMs, gone);
+            left = remove(ctx, database, slot, ref, keyHash, unixMs, gone);
             ctx.effects().before(database.number(), command(key, gone));
             if (left == CommandContext.MISSING) {
                 return null;
             }
         }
-        return ctx.values().hashes().open(database, slot, left, keyHash).seenAt(nowMs);
+        return ctx.values().hashes().open(database, slot, left, keyHash).seenAt(unixMs);
     }
 
     /// {@return a Unix time in milliseconds: the running command does not see fields that expire before it}
     public static long seenAtMs(CommandContext ctx) {
-        return ctx.seesExpired() ? Long.MIN_VALUE : ctx.nowMs();
+        return ctx.seesExpired() ? Long.MIN_VALUE : ctx.unixMs();
     }
 
     /// Same as [#seen], but for a value of any type.
@@ -74,8 +74,8 @@ public final class FieldExpiry {
         return hash == null || hash.shownCount() == 0 ? CommandContext.MISSING : hash.ref();
     }
 
-    private static boolean isDue(CommandContext ctx, int ref, long nowMs) {
-        return TimedHash.dueMs(ctx.entry(ref)) < nowMs;
+    private static boolean isDue(CommandContext ctx, int ref, long unixMs) {
+        return TimedHash.dueMs(ctx.entry(ref)) < unixMs;
     }
 
     /// Removes expired fields, and the hash itself when no field is left.
@@ -88,14 +88,14 @@ public final class FieldExpiry {
             int slot,
             int ref,
             long keyHash,
-            long nowMs,
+            long unixMs,
             List<byte[]> gone) {
         long entry = ctx.entry(ref);
         boolean told = ctx.isChangeOfInterest();
         byte[] key =
                 told ? CommandContext.copy(Entry.key(entry), Entry.keyBytes(entry)) : new byte[0];
         HashValue hash = ctx.values().hashes().open(database, slot, ref, keyHash);
-        ctx.services().stats().expiredFields += hash.removeExpired(nowMs, AT_ONCE, gone::add);
+        ctx.services().stats().expiredFields += hash.removeExpired(unixMs, AT_ONCE, gone::add);
         boolean empty = hash.count() == 0;
         if (empty) {
             database.delete(slot, hash.ref(), keyHash);
@@ -118,7 +118,7 @@ public final class FieldExpiry {
     /// @return whether time ran out before all were removed
     static boolean run(
             CommandContext ctx,
-            long nowMs,
+            long unixMs,
             LongSupplier clockNs,
             long budgetNs,
             @Nullable Log log) {
@@ -127,10 +127,10 @@ public final class FieldExpiry {
             Database database = ctx.keyspace().database(i);
             while (true) {
                 int ref = database.firstTimed();
-                if (ref == CommandContext.MISSING || !isDue(ctx, ref, nowMs)) {
+                if (ref == CommandContext.MISSING || !isDue(ctx, ref, unixMs)) {
                     break;
                 }
-                expireSome(ctx, database, ref, nowMs, log);
+                expireSome(ctx, database, ref, unixMs, log);
                 if (clockNs.getAsLong() - deadlineNs >= 0) {
                     return true;
                 }
@@ -140,7 +140,7 @@ public final class FieldExpiry {
     }
 
     private static void expireSome(
-            CommandContext ctx, Database database, int ref, long nowMs, @Nullable Log log) {
+            CommandContext ctx, Database database, int ref, long unixMs, @Nullable Log log) {
         long entry = ctx.entry(ref);
         byte[] key = CommandContext.copy(Entry.key(entry), Entry.keyBytes(entry));
         long keyHash = ctx.keyspace().hash(Entry.key(entry), key.length);
@@ -151,7 +151,7 @@ public final class FieldExpiry {
             return;
         }
         var gone = new ArrayList<byte[]>();
-        remove(ctx, database, slot, ref, keyHash, nowMs, gone);
+        remove(ctx, database, slot, ref, keyHash, unixMs, gone);
         if (log != null) {
             log.append(database.number(), command(key, gone));
         }

@@ -62,7 +62,7 @@ public final class KeyWait {
         if (ms < 0) {
             throw new CommandException(NEGATIVE);
         }
-        if (ms > Long.MAX_VALUE - ctx.nowMs()) {
+        if (ms > Long.MAX_VALUE - ctx.unixMs()) {
             throw new CommandException(OUT_OF_RANGE);
         }
         return ms;

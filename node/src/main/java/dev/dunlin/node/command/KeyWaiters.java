@@ -179,12 +179,12 @@ public final class KeyWaiters {
 
     /// Tries the commands of the clients whose keys have changed. If such a command changes further
     /// keys, the clients that wait for those follow.
-    void serve(CommandContext ctx, CommandRunner runner, long nowMs) {
+    void serve(CommandContext ctx, CommandRunner runner, long unixMs) {
         while (!ready.isEmpty()) {
             KeyName key = ready.removeFirst();
             for (Waiter waiter : List.copyOf(byKey.getOrDefault(key, new LinkedHashSet<>()))) {
                 if (waiter.waiting) {
-                    ctx.enter(waiter.client, nowMs);
+                    ctx.enter(waiter.client, unixMs);
                     if (ctx.holds(key, waiter.wish.kinds) || waiter.wish.alsoWithoutKey) {
                         retry(runner, waiter);
                     }
@@ -225,9 +225,9 @@ public final class KeyWaiters {
     /// Ends the wait of clients whose keys this node does not serve any more.
     ///
     /// @param redirect returns the error for a client that must go to another node, or null when it may stay
-    void redirect(CommandContext ctx, long nowMs, Redirect redirect) {
+    void redirect(CommandContext ctx, long unixMs, Redirect redirect) {
         for (Waiter waiter : all()) {
-            ctx.enter(waiter.client, nowMs);
+            ctx.enter(waiter.client, unixMs);
             waiter.command.bindTo(args);
             RespError elsewhere = redirect.of(waiter.client, waiter.command.command(), args);
             if (elsewhere != null) {

@@ -12,17 +12,17 @@ public final class LeaseWaits {
     private long sinceMs = NONE;
 
     /// A client has to wait.
-    public void begin(long nowMs) {
+    public void begin(long steadyMs) {
         if (sinceMs == NONE) {
-            sinceMs = nowMs;
+            sinceMs = steadyMs;
             count++;
         }
     }
 
     /// No client has to wait any more.
-    public void end(long nowMs) {
+    public void end(long steadyMs) {
         if (sinceMs != NONE) {
-            longestMs = Math.max(longestMs, nowMs - sinceMs);
+            longestMs = Math.max(longestMs, steadyMs - sinceMs);
             sinceMs = NONE;
         }
     }
@@ -32,8 +32,8 @@ public final class LeaseWaits {
     }
 
     /// {@return the length of the longest period, the current one included}
-    public long longestMs(long nowMs) {
-        return sinceMs == NONE ? longestMs : Math.max(longestMs, nowMs - sinceMs);
+    public long longestMs(long steadyMs) {
+        return sinceMs == NONE ? longestMs : Math.max(longestMs, steadyMs - sinceMs);
     }
 
     void reset() {

@@ -53,21 +53,21 @@ public final class Monitors {
     }
 
     /// Sends a command that has run to all of them.
-    void show(Client client, Command command, Args args, long nowMs) {
+    void show(Client client, Command command, Args args, long unixMs) {
         if (!command.has(Flag.ADMIN) && !command.has(Flag.SKIP_MONITOR)) {
-            send(client, command.secrets(args), args, nowMs);
+            send(client, command.secrets(args), args, unixMs);
         }
     }
 
     /// Sends a command that is about to run a script, because the script's commands are to follow it.
-    public void showScript(Client client, Args args, long nowMs) {
+    public void showScript(Client client, Args args, long unixMs) {
         if (!isEmpty()) {
             // Only the script knows what its arguments are.
-            send(client, new BitSet(), args, nowMs);
+            send(client, new BitSet(), args, unixMs);
         }
     }
 
-    private void send(Client client, BitSet secrets, Args args, long nowMs) {
+    private void send(Client client, BitSet secrets, Args args, long unixMs) {
         List<Subscriber> reading = new ArrayList<>();
         for (Client monitor : List.copyOf(clients)) {
             if (monitor.link().outputBufferBytes() > PENDING_BYTES_MAX) {
@@ -77,15 +77,15 @@ public final class Monitors {
                 reading.add(monitor.subscriber());
             }
         }
-        pubSub.send(reading, line(client, secrets, args, nowMs));
+        pubSub.send(reading, line(client, secrets, args, unixMs));
     }
 
-    private static ByteBuf line(Client client, BitSet secrets, Args args, long nowMs) {
+    private static ByteBuf line(Client client, BitSet secrets, Args args, long unixMs) {
         ByteBuf line = PooledByteBufAllocator.DEFAULT.directBuffer();
         String from = client.isScript() ? "lua" : client.link().peerAddress();
-        String micros = Long.toString(1_000_000 + nowMs % 1000 * 1000).substring(1);
+        String micros = Long.toString(1_000_000 + unixMs % 1000 * 1000).substring(1);
         line.writeCharSequence(
-                "+" + nowMs / 1000 + "." + micros + " [" + client.database() + " " + from + "]",
+                "+" + unixMs / 1000 + "." + micros + " [" + client.database() + " " + from + "]",
                 UTF_8);
         for (int i = 0; i < args.count(); i++) {
             if (line.writerIndex() / 4L + args.bytes(i) > SHOWN_BYTES_MAX) {

@@ -71,14 +71,14 @@ public interface NodeServices {
     /// Pauses clients, for CLIENT PAUSE. If a pause is running, the later end counts, and a
     /// pause of all commands wins over one of writes.
     ///
-    /// @param untilMs a time of [#clockMs]
+    /// @param untilMs a time of [#steadyMs]
     void pauseClients(long untilMs, boolean onlyWrites);
 
     /// Ends a pause of [#pauseClients].
     void unpauseClients();
 
     /// {@return the time in milliseconds for durations and deadlines; nobody can set this clock, as they can that of the machine}
-    long clockMs();
+    long steadyMs();
 
     /// {@return the date and time at this instant, by the clock that keys expire by}
     Instant exactTime();

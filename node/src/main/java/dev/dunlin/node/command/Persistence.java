@@ -60,5 +60,5 @@ public interface Persistence {
     long lastSaveMs();
 
     /// {@return the facts that INFO shows}
-    InfoFacts.Persistence facts(long nowMs);
+    InfoFacts.Persistence facts(long unixMs);
 }

@@ -52,11 +52,11 @@ public final class PropagationErrors {
     ///
     /// @param command null when this node does not know the command
     /// @throws Invariant.Broken when the node must not go on with a data set that may be wrong
-    public void report(RespError error, @Nullable Command command, long nowMs) {
+    public void report(RespError error, @Nullable Command command, long timeMs) {
         reported = true;
         stats.unexpectedErrorReplies++;
         String name = command == null ? "<unknown>" : command.name();
-        if (loggedMs == Long.MIN_VALUE || Math.abs(nowMs - loggedMs) >= LOG_MS) {
+        if (loggedMs == Long.MIN_VALUE || Math.abs(timeMs - loggedMs) >= LOG_MS) {
             LOG.error(
                     "== CRITICAL == This {} is sending an error to its {}: '{}' after processing"
                             + " the command '{}' not_logged_before={}",
@@ -65,7 +65,7 @@ public final class PropagationErrors {
                     error,
                     name,
                     unlogged);
-            loggedMs = nowMs;
+            loggedMs = timeMs;
             unlogged = 0;
         } else {
             unlogged++;

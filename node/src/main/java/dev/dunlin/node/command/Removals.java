@@ -33,20 +33,20 @@ public final class Removals {
     /// deletes only what clients have written there.
     ///
     /// @return whether time ran out before everything was deleted
-    public boolean expire(long nowMs, long budgetNs) {
+    public boolean expire(long unixMs, long budgetNs) {
         if (!activeExpire) {
             return false;
         }
         if (!ctx.services().mayExpire()) {
-            ctx.replicaKeys().expire(nowMs, budgetNs);
+            ctx.replicaKeys().expire(unixMs, budgetNs);
             return false;
         }
         int effort = ctx.services().settings().get(Directives.ACTIVE_EXPIRE_EFFORT);
-        boolean keysLeft = expiry.run(nowMs, effort, budgetNs, this::expireEntry);
+        boolean keysLeft = expiry.run(unixMs, effort, budgetNs, this::expireEntry);
         boolean fieldsLeft =
                 FieldExpiry.run(
                         ctx,
-                        nowMs,
+                        unixMs,
                         System::nanoTime,
                         budgetNs / 2,
                         log.isActive() ? log::append : null);

@@ -59,11 +59,11 @@ final class ReplicaKeys {
     }
 
     /// Deletes those that have expired, and forgets those that do not expire. Each key is looked at once, if there is time.
-    void expire(long nowMs, long budgetNs) {
+    void expire(long unixMs, long budgetNs) {
         long deadlineNs = clockNs.getAsLong() + budgetNs;
         for (int left = keys.size(); left > 0; left--) {
             KeyName key = keys.removeFirst();
-            if (stays(key, nowMs)) {
+            if (stays(key, unixMs)) {
                 keys.add(key);
             } else {
                 heap.release(KEY_BYTES + key.name().length);
@@ -75,13 +75,13 @@ final class ReplicaKeys {
         }
     }
 
-    private boolean stays(KeyName key, long nowMs) {
+    private boolean stays(KeyName key, long unixMs) {
         Database database = ctx.keyspace().database(key.database());
         int ref = ctx.findByName(database, key.name());
         if (ref == CommandContext.MISSING || !Entry.expires(ctx.entry(ref))) {
             return false;
         }
-        if (nowMs <= Entry.expireAtMs(ctx.entry(ref))) {
+        if (unixMs <= Entry.expireAtMs(ctx.entry(ref))) {
             return true;
         }
         ctx.expire(database, ref, false);

@@ -41,7 +41,7 @@ public interface Shutdown {
     /// `shutdown-timeout`, and then saves the data set. `manner` can change both.
     ///
     /// @param client the client that sent SHUTDOWN; the caller has blocked it, and it gets a reply only if the node does not end
-    void begin(Client client, Manner manner, long nowMs);
+    void begin(Client client, Manner manner, long steadyMs);
 
     /// Same as [#begin], but in the middle of a script: stops the script first.
     void beginAfterScript(Client client, Manner manner);
@@ -60,7 +60,7 @@ public interface Shutdown {
     boolean abort();
 
     /// {@return how many milliseconds a shutdown that is under way may still wait for replicas}
-    long leftMs(long nowMs);
+    long leftMs(long steadyMs);
 
     /// {@return whether the node is shutting down}
     boolean isUnderWay();

@@ -19,14 +19,14 @@ public final class HeapTrim {
     private long trimFromBytes = COMMITTED_BYTES_MIN;
 
     /// @param node the account of the node
-    public void tick(long nowMs, HeapAccount node) {
+    public void tick(long steadyMs, HeapAccount node) {
         long bytes = HeapBudget.committedBytes();
         if (bytes != committedBytes) {
             committedBytes = bytes;
-            changedAtMs = nowMs;
+            changedAtMs = steadyMs;
         } else if (bytes > trimFromBytes
                 && node.bytes() <= KEPT_BYTES_MAX
-                && nowMs - changedAtMs >= CALM_MS) {
+                && steadyMs - changedAtMs >= CALM_MS) {
             HeapBudget.collectGarbage();
             trimFromBytes = Math.max(COMMITTED_BYTES_MIN, HeapBudget.committedBytes() * 3 / 2);
         }

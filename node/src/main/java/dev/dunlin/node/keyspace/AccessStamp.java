@@ -51,10 +51,10 @@ public final class AccessStamp {
         decayMinutes = decay;
     }
 
-    /// @param nowMs Unix time
-    public void time(long nowMs) {
-        clock = (int) (nowMs / 1000) & CLOCK_MASK;
-        minutes = (int) (nowMs / 60_000) & MINUTES_MASK;
+    /// @param steadyMs the steady clock
+    public void time(long steadyMs) {
+        clock = (int) (steadyMs / 1000) & CLOCK_MASK;
+        minutes = (int) (steadyMs / 60_000) & MINUTES_MASK;
     }
 
     /// {@return whether accesses are counted rather than timed}

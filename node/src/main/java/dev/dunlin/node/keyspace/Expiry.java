@@ -43,15 +43,15 @@ public final class Expiry {
 
     /// Visits expiring keys for up to `budgetNs`.
     ///
-    /// @param nowMs Unix time
+    /// @param unixMs Unix time
     /// @param effort 1 to 10 (`active-expire-effort`). More effort means larger batches, and a smaller share of expired keys at
     /// which to stop
     /// @return whether time ran out before it was done
-    public boolean run(long nowMs, int effort, long budgetNs, Target target) {
+    public boolean run(long unixMs, int effort, long budgetNs, Target target) {
         long deadlineNs = clockNs.getAsLong() + budgetNs;
         for (int i = 0; i < positions.length; i++) {
             Database database = keyspace.database(nextDatabase);
-            if (!runDatabase(database, nowMs, effort, deadlineNs, target)) {
+            if (!runDatabase(database, unixMs, effort, deadlineNs, target)) {
                 return true;
             }
             nextDatabase = (nextDatabase + 1) % positions.length;
@@ -61,7 +61,7 @@ public final class Expiry {
 
     /// {@return whether the database was done before time ran out}
     private boolean runDatabase(
-            Database database, long nowMs, int effort, long deadlineNs, Target target) {
+            Database database, long unixMs, int effort, long deadlineNs, Target target) {
         int batch = BATCH + BATCH_PER_EFFORT * (effort - 1);
         int stalePercentMax = STALE_PERCENT_MAX - (effort - 1);
         int left = database.expiringCount();
@@ -69,7 +69,7 @@ public final class Expiry {
             int visited = Math.min(batch, left);
             int expired = 0;
             for (int i = 0; i < visited && database.expiringCount() > 0; i++) {
-                if (visitNext(database, nowMs, target)) {
+                if (visitNext(database, unixMs, target)) {
                     expired++;
                 }
             }
@@ -84,7 +84,7 @@ public final class Expiry {
         return true;
     }
 
-    private boolean visitNext(Database database, long nowMs, Target target) {
+    private boolean visitNext(Database database, long unixMs, Target target) {
         int position = positions[database.number()];
         if (position <= 0 || position > database.expiringCount()) {
             position = database.expiringCount();
@@ -92,6 +92,6 @@ public final class Expiry {
         positions[database.number()] = --position;
         int ref = database.expiringAt(position);
         Allocator allocator = keyspace.allocator();
-        return nowMs > Entry.expireAtMs(allocator.address(ref)) && target.expired(database, ref);
+        return unixMs > Entry.expireAtMs(allocator.address(ref)) && target.expired(database, ref);
     }
 }

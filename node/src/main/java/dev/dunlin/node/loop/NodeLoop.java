@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// while, because its process was stopped or its machine paused: a primary that was replaced in the meantime must not
 /// answer as if nothing had happened.
 ///
-/// It has two times, both read once per turn. [#nowMs] is for everything that takes a while or is due later. [#unixMs] is for dates, and may
+/// It has two times, both read once per turn. [#steadyMs] is for everything that takes a while or is due later. [#unixMs] is for dates, and may
 /// jump when somebody sets the machine's clock, so few classes may use it (`ArchitectureTest`).
 ///
 /// Thread: each method says whether other threads may call it.
@@ -36,7 +36,7 @@ public final class NodeLoop {
     /// When the loop was last seen running, by the monotonic clock; written by the loop only.
     private volatile long lastTurnNs = System.nanoTime();
 
-    private long nowMs = clock.nowMs();
+    private long steadyMs = clock.nowMs();
     private long unixMs;
     private long pauseThresholdMs = Long.MAX_VALUE;
     private Runnable pauseListener = () -> {};
@@ -224,7 +224,7 @@ public final class NodeLoop {
         long ns = System.nanoTime();
         long pausedMs = (ns - lastTurnNs) / 1_000_000;
         lastTurnNs = ns;
-        nowMs = clock.at(ns);
+        steadyMs = clock.at(ns);
         unixMs = wallClock.getAsLong();
         if (pausedMs > pauseThresholdMs) {
             LOG.warn("loop was not running paused_ms={}", pausedMs);
@@ -258,8 +258,8 @@ public final class NodeLoop {
     }
 
     /// {@return milliseconds of [#clock] at the start of this turn, for durations and deadlines; on the loop}
-    public long nowMs() {
-        return nowMs;
+    public long steadyMs() {
+        return steadyMs;
     }
 
     /// {@return Unix time in milliseconds at the start of this turn, for dates only; on the loop}
@@ -267,7 +267,7 @@ public final class NodeLoop {
         return unixMs;
     }
 
-    /// {@return the clock of [#nowMs]; any thread}
+    /// {@return the clock of [#steadyMs]; any thread}
     public SteadyClock clock() {
         return clock;
     }

@@ -44,9 +44,9 @@ public final class MetricsPage implements HttpPort.Page {
 
     @Override
     public CompletableFuture<HttpPort.Answer> get(Executor thread) {
-        long nowMs = loop.clock().nowMs();
-        if (page == null || (page.isDone() && nowMs - askedMs >= FRESH_MS)) {
-            askedMs = nowMs;
+        long steadyMs = loop.clock().nowMs();
+        if (page == null || (page.isDone() && steadyMs - askedMs >= FRESH_MS)) {
+            askedMs = steadyMs;
             if (reading.isDone()) {
                 reading = CompletableFuture.supplyAsync(this::read, loop::offer);
             }

@@ -71,7 +71,7 @@ final class NodeMetrics {
                 "maxmemory_policy", node.memory().policy(),
                 "tcp_port", Integer.toString(server.port()));
         page.info("redis_instance_info", labels, "Versions, mode and role of the node.");
-        page.gauge("redis_uptime_in_seconds", (server.nowMs() - server.startMs()) / 1000, "Time since the node was started.");
+        page.gauge("redis_uptime_in_seconds", (server.unixMs() - server.startMs()) / 1000, "Time since the node was started.");
         page.gauge("redis_cluster_enabled", server.cluster(), "Whether the node runs in cluster mode.");
         page.counter("dunlin_loop_busy_seconds_total", node.stats().loop().busyUs() / 1e6,
                 "Time in which the node's thread ran or waited for a core. At a rate of 1 the node can do no more.");

@@ -89,14 +89,14 @@ public record Reading(
             SyncStatus sync,
             long divergences,
             long olderPrimaries) {
-        static Links of(Replication replication, long nowMs) {
+        static Links of(Replication replication, long steadyMs) {
             long offset = replication.log().offset();
             long lagBytes = 0;
             long silentMs = 0;
             for (ReplicaProgress replica : replication.acks().replicas()) {
                 if (replica.state() == ReplicaState.ONLINE && replica.ackOffset() > 0) {
                     lagBytes = Math.max(lagBytes, offset - replica.ackOffset());
-                    silentMs = Math.max(silentMs, replica.lagMs(nowMs));
+                    silentMs = Math.max(silentMs, replica.lagMs(steadyMs));
                 }
             }
             return new Links(
@@ -129,7 +129,7 @@ public record Reading(
                 Durations.of(commands),
                 Map.copyOf(facts.errors()),
                 node.observation().log(CommandLog.Kind.SLOW).size(),
-                Links.of(node.replication(), node.clockMs()),
+                Links.of(node.replication(), node.steadyMs()),
                 facts.membership(),
                 member == null ? null : member.view(),
                 certificates);

@@ -38,7 +38,7 @@ public record ClusterSide(Supplier<@Nullable ClusterMember> seat, BooleanSupplie
     }
 
     /// {@return milliseconds of a clock that never goes back}
-    long clockMs() {
+    long steadyMs() {
         return member().bus().clock().nowMs();
     }
 

@@ -55,7 +55,7 @@ final class KeyBatch {
     }
 
     private final CommandContext context;
-    private final long nowMs;
+    private final long unixMs;
     private final long startNs = System.nanoTime();
     private final ByteBuf payload = PooledByteBufAllocator.DEFAULT.directBuffer(FIRST_BYTES);
     private int replies;
@@ -70,7 +70,7 @@ final class KeyBatch {
 
     private KeyBatch(CommandContext context, NodeLoop loop) {
         this.context = context;
-        this.nowMs = loop.unixMs();
+        this.unixMs = loop.unixMs();
     }
 
     /// {@return a batch with what `filler` adds, which must not change the data set}
@@ -110,9 +110,9 @@ final class KeyBatch {
     /// {@return whether the key has expired, or all fields of its hash have}
     boolean hasExpired(int ref) {
         long entry = context.entry(ref);
-        return (Entry.expires(entry) && nowMs > Entry.expireAtMs(entry))
+        return (Entry.expires(entry) && unixMs > Entry.expireAtMs(entry))
                 || (TimedHash.is(Entry.kind(entry))
-                        && context.values().hashes().open(ref).seenAt(nowMs).shownCount() == 0);
+                        && context.values().hashes().open(ref).seenAt(unixMs).shownCount() == 0);
     }
 
     void command(List<byte[]> words) {
@@ -184,7 +184,7 @@ final class KeyBatch {
 
     /// {@return the whole DUMP payload of an entry, which the caller must release}
     ByteBuf dump(int ref, DataFormat format) {
-        return EntryDump.of(context, ref, nowMs, format);
+        return EntryDump.of(context, ref, unixMs, format);
     }
 
     /// Adds what comes before the payload in a RESTORE.
@@ -192,7 +192,7 @@ final class KeyBatch {
         long entry = context.entry(ref);
         long expiry =
                 Entry.expires(entry)
-                        ? Math.max(1, Entry.expireAtMs(entry) - (mode == Mode.COPY ? 0 : nowMs))
+                        ? Math.max(1, Entry.expireAtMs(entry) - (mode == Mode.COPY ? 0 : unixMs))
                         : 0;
         endStrings();
         KeyPayload.header(payload, '*', 4 + mode.options);

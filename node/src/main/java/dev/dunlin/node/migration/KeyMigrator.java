@@ -191,14 +191,14 @@ public final class KeyMigrator implements Migrator {
 
         void begin(ChannelHandlerContext context) {
             connection = context;
-            progressMs = loop.nowMs();
+            progressMs = loop.steadyMs();
             watch(context);
             write(context);
         }
 
         /// As in Redis, the time limit is for each step, and not for the whole transfer.
         private void watch(ChannelHandlerContext context) {
-            long leftMs = request.timeoutMs() - (loop.nowMs() - progressMs);
+            long leftMs = request.timeoutMs() - (loop.steadyMs() - progressMs);
             if (leftMs > 0) {
                 timeout = loop.timer(leftMs, () -> watch(context));
             } else {
@@ -244,7 +244,7 @@ public final class KeyMigrator implements Migrator {
         }
 
         private void proceed(ChannelHandlerContext context) {
-            progressMs = loop.nowMs();
+            progressMs = loop.steadyMs();
             if (done) {
                 return;
             }

@@ -30,7 +30,7 @@ final class MoveRecord {
             NodeId target,
             NodeId source,
             String state,
-            long nowMs) {
+            long steadyMs) {
         this.name = name;
         this.leaves = leaves;
         this.slots =
@@ -40,9 +40,9 @@ final class MoveRecord {
         this.target = target;
         this.source = source;
         this.state = state;
-        this.createdMs = nowMs;
-        this.updatedMs = nowMs;
-        this.heardMs = nowMs;
+        this.createdMs = steadyMs;
+        this.updatedMs = steadyMs;
+        this.heardMs = steadyMs;
     }
 
     String name() {
@@ -64,19 +64,19 @@ final class MoveRecord {
     /// Notes how the move stands.
     ///
     /// @return whether it has entered another state
-    boolean update(String newState, String newMessage, long nowMs) {
+    boolean update(String newState, String newMessage, long steadyMs) {
         boolean changed = !newState.equals(state);
         if (changed) {
             state = newState;
-            updatedMs = nowMs;
+            updatedMs = steadyMs;
         }
         message = newMessage;
         return changed;
     }
 
     /// The other node has sent something.
-    void heard(long nowMs) {
-        heardMs = nowMs;
+    void heard(long steadyMs) {
+        heardMs = steadyMs;
     }
 
     long heardMs() {

@@ -130,8 +130,8 @@ final class SlotExport {
     }
 
     /// {@return how long clients have waited for the slots}
-    long heldMs(long nowMs) {
-        return heldSinceMs == 0 ? 0 : nowMs - heldSinceMs;
+    long heldMs(long steadyMs) {
+        return heldSinceMs == 0 ? 0 : steadyMs - heldSinceMs;
     }
 
     /// {@return whether changes have to be noted, because the target has copies or will get them}
@@ -148,8 +148,8 @@ final class SlotExport {
     /// {@return what to do now}
     ///
     /// @param changedKeys how many keys have changed since they were sent
-    Step next(int changedKeys, long nowMs) {
-        if (asked || nowMs < askAgainMs) {
+    Step next(int changedKeys, long steadyMs) {
+        if (asked || steadyMs < askAgainMs) {
             return Step.WAIT;
         }
         Step step =
@@ -157,18 +157,18 @@ final class SlotExport {
                     case AUTHENTICATING -> Step.AUTHENTICATE;
                     case ESTABLISHING -> Step.ESTABLISH;
                     case COPYING -> Step.COPY;
-                    case CATCHING_UP -> catchUp(changedKeys, nowMs);
+                    case CATCHING_UP -> catchUp(changedKeys, steadyMs);
                     case HOLDING -> changedKeys > 0 ? Step.RESEND : take();
                     case CONNECTING, PREPARING, TAKING, SUCCESS, CANCELLED, FAILED -> Step.WAIT;
                 };
         if (step != Step.WAIT) {
             asked = true;
-            askedMs = nowMs;
+            askedMs = steadyMs;
         }
         return step;
     }
 
-    private Step catchUp(int changedKeys, long nowMs) {
+    private Step catchUp(int changedKeys, long steadyMs) {
         if (roundLeft > 0 && changedKeys > 0) {
             return Step.RESEND;
         }
@@ -182,7 +182,7 @@ final class SlotExport {
         }
         if (longKeyChanged && !frozen) {
             frozen = true;
-            frozenSinceMs = nowMs;
+            frozenSinceMs = steadyMs;
             roundKeys = Integer.MAX_VALUE;
             longRounds = 0;
             return Step.RESEND_LONG;
@@ -198,8 +198,8 @@ final class SlotExport {
     }
 
     /// Its turn has come, and it connects.
-    void connecting(long nowMs) {
-        askedMs = nowMs;
+    void connecting(long steadyMs) {
+        askedMs = steadyMs;
     }
 
     void connected() {
@@ -224,8 +224,8 @@ final class SlotExport {
     }
 
     /// A part of a long request has left, so the target is not silent.
-    void progressed(long nowMs) {
-        askedMs = nowMs;
+    void progressed(long steadyMs) {
+        askedMs = steadyMs;
     }
 
     /// So many changed keys are on their way.
@@ -236,7 +236,7 @@ final class SlotExport {
     /// The target has done what was asked.
     ///
     /// @param number what it has answered, if that was a number
-    void answered(long number, long nowMs) {
+    void answered(long number, long steadyMs) {
         asked = false;
         switch (state) {
             case AUTHENTICATING -> state = State.ESTABLISHING;
@@ -244,12 +244,12 @@ final class SlotExport {
                 if (number == 0) {
                     state = State.COPYING;
                 } else {
-                    askAgainMs = nowMs + ASK_AGAIN_MS;
+                    askAgainMs = steadyMs + ASK_AGAIN_MS;
                 }
             }
             case PREPARING -> {
                 epochMax = number;
-                heldSinceMs = nowMs;
+                heldSinceMs = steadyMs;
                 state = State.HOLDING;
             }
             case CONNECTING, COPYING, CATCHING_UP, HOLDING, TAKING, SUCCESS, CANCELLED, FAILED -> {}
@@ -293,7 +293,7 @@ final class SlotExport {
     /// Looks at what has changed without the target. Called now and then, and when the cluster has changed.
     ///
     /// @param confirmedSinceMs a majority of the primaries has confirmed this node's lease since then
-    void look(SlotOwner owner, long confirmedSinceMs, long nowMs) {
+    void look(SlotOwner owner, long confirmedSinceMs, long steadyMs) {
         if (state.isLast()) {
             return;
         }
@@ -306,14 +306,14 @@ final class SlotExport {
             }
         } else if (state == State.TAKING) {
             long decidedMs = heldSinceMs + CLAIM_MS + NEWS_MS;
-            if (nowMs > decidedMs && confirmedSinceMs > decidedMs) {
+            if (steadyMs > decidedMs && confirmedSinceMs > decidedMs) {
                 fail("Target node did not take the slots in time");
             }
-        } else if (state == State.HOLDING && nowMs - heldSinceMs > REST_MS_MAX) {
+        } else if (state == State.HOLDING && steadyMs - heldSinceMs > REST_MS_MAX) {
             fail("Timed out before streaming completed");
-        } else if (frozen && nowMs - frozenSinceMs > FROZEN_MS_MAX) {
+        } else if (frozen && steadyMs - frozenSinceMs > FROZEN_MS_MAX) {
             fail("Timed out while sending long values that keep changing");
-        } else if (asked && nowMs - askedMs > silenceMsMax) {
+        } else if (asked && steadyMs - askedMs > silenceMsMax) {
             fail("Timed out after too long with no interaction");
         }
     }

@@ -37,9 +37,9 @@ final class SlotImport {
     private long epochMax;
 
     /// @param silenceMsMax how long the source may send nothing
-    SlotImport(long silenceMsMax, long nowMs) {
+    SlotImport(long silenceMsMax, long steadyMs) {
         this.silenceMsMax = silenceMsMax;
-        this.heardMs = nowMs;
+        this.heardMs = steadyMs;
     }
 
     State state() {
@@ -72,10 +72,10 @@ final class SlotImport {
     /// This node has agreed to take the slots soon; only then does the source stop serving them.
     ///
     /// @param newEpochMax the newest epoch under which it will claim them, as the source is told
-    void prepared(long newEpochMax, long nowMs) {
+    void prepared(long newEpochMax, long steadyMs) {
         if (keepsCopies()) {
             state = State.PREPARED;
-            preparedMs = nowMs;
+            preparedMs = steadyMs;
             epochMax = newEpochMax;
         }
     }
@@ -85,8 +85,8 @@ final class SlotImport {
     }
 
     /// {@return whether it may take the slots now} Later the source may serve them again.
-    boolean mayTake(long nowMs) {
-        return state == State.PREPARED && nowMs - preparedMs < SlotExport.CLAIM_MS;
+    boolean mayTake(long steadyMs) {
+        return state == State.PREPARED && steadyMs - preparedMs < SlotExport.CLAIM_MS;
     }
 
     void taken() {
@@ -96,13 +96,13 @@ final class SlotImport {
     /// Looks at what has changed. Called now and then.
     ///
     /// @param heardAtMs when the source sent something for the last time
-    void look(SlotOwner owner, long heardAtMs, long nowMs) {
+    void look(SlotOwner owner, long heardAtMs, long steadyMs) {
         heardMs = Math.max(heardMs, heardAtMs);
         if (owner == SlotOwner.MYSELF) {
             fail("Slots were unexpectedly assigned to myself during import");
         } else if (owner == SlotOwner.OTHER) {
             fail("Slots are no longer owned by source node");
-        } else if (nowMs - heardMs > silenceMsMax) {
+        } else if (steadyMs - heardMs > silenceMsMax) {
             fail("Timed out after too long with no interaction");
         }
     }

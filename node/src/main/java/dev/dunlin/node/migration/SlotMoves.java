@@ -97,7 +97,7 @@ public final class SlotMoves implements SlotMigrations {
 
     @Override
     public List<SlotMove> list() {
-        return log.shown(context.nowMs() - context.clockMs());
+        return log.shown(context.unixMs() - context.steadyMs());
     }
 
     @Override

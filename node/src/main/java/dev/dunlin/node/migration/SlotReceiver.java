@@ -43,21 +43,22 @@ final class SlotReceiver {
 
     /// Looks at what has changed without the source.
     ///
-    /// @param clockMs time of a clock that never goes back
-    void look(ClusterView view, long clockMs, long nowMs) {
+    /// @param steadyMs the steady clock at this instant
+    /// @param turnMs the steady clock at the start of the loop's turn
+    void look(ClusterView view, long steadyMs, long turnMs) {
         if (client.blocked() == null) {
             // A command that has to wait is tried again and again, even if its sender is gone.
             record.heard(client.lastCommandAtMs());
         }
-        long silentMs = Math.max(0, nowMs - record.heardMs());
-        rules.look(SlotOwner.of(view, slots, record.source()), clockMs - silentMs, clockMs);
-        progress(nowMs);
+        long silentMs = Math.max(0, turnMs - record.heardMs());
+        rules.look(SlotOwner.of(view, slots, record.source()), steadyMs - silentMs, steadyMs);
+        progress(turnMs);
     }
 
     /// Notes the state, and lets the source write to the slots or not.
-    void progress(long nowMs) {
+    void progress(long turnMs) {
         client.copying(rules.keepsCopies() ? slots : SlotSet.EMPTY);
-        if (record.update(rules.state().word(), rules.message(), nowMs) && rules.isOver()) {
+        if (record.update(rules.state().word(), rules.message(), turnMs) && rules.isOver()) {
             LOG.info(
                     "slot import ended name={} slots=\"{}\" source={} state={} reason=\"{}\"",
                     record.name(),

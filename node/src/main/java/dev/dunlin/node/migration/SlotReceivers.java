@@ -116,7 +116,7 @@ final class SlotReceivers {
             return Math.max(1, left);
         }
         receiver.rules().asked(left);
-        receiver.progress(loop.nowMs());
+        receiver.progress(loop.steadyMs());
         oldCopies.add(slots);
         oldCopies.proceed();
         return left;
@@ -137,12 +137,12 @@ final class SlotReceivers {
                         cluster.view().myself(),
                         offer.source(),
                         SlotImport.State.CLEANING.word(),
-                        loop.nowMs());
+                        loop.steadyMs());
         log.add(record, receivers.size());
         long silenceMsMax = settings.get(Directives.REPL_TIMEOUT) * 1000L;
         var receiver =
                 new SlotReceiver(
-                        client, slots, record, new SlotImport(silenceMsMax, cluster.clockMs()));
+                        client, slots, record, new SlotImport(silenceMsMax, cluster.steadyMs()));
         receivers.add(receiver);
         return receiver;
     }
@@ -166,7 +166,7 @@ final class SlotReceivers {
         for (SlotReceiver receiver : receivers) {
             if (receiver.record().source().equals(source) && receiver.slots().intersects(slots)) {
                 receiver.rules().fail(LOST_SOURCE);
-                receiver.progress(loop.nowMs());
+                receiver.progress(loop.steadyMs());
             }
         }
     }
@@ -197,8 +197,8 @@ final class SlotReceivers {
                 () -> {
                     long epochMax =
                             cluster.view().currentEpoch() + ClusterCommand.TakeSlots.EPOCHS_AHEAD;
-                    receiver.rules().prepared(epochMax, cluster.clockMs());
-                    receiver.progress(loop.nowMs());
+                    receiver.rules().prepared(epochMax, cluster.steadyMs());
+                    receiver.progress(loop.steadyMs());
                     return reply -> reply.integer(epochMax);
                 });
     }
@@ -210,7 +210,7 @@ final class SlotReceivers {
     }
 
     private Consumer<ReplyWriter> claim(SlotReceiver receiver) {
-        if (!receiver.rules().mayTake(cluster.clockMs())) {
+        if (!receiver.rules().mayTake(cluster.steadyMs())) {
             return reply -> reply.error(TOO_LATE);
         }
         CommandResult result =
@@ -223,7 +223,7 @@ final class SlotReceivers {
             return reply -> reply.error(RespError.of(text));
         }
         receiver.rules().taken();
-        receiver.progress(loop.nowMs());
+        receiver.progress(loop.steadyMs());
         receivers.remove(receiver);
         oldCopies.proceed();
         return ReplyWriter::ok;
@@ -250,7 +250,7 @@ final class SlotReceivers {
         client.block(() -> {});
         replication.waitForAcks(
                 goal,
-                loop.nowMs() + msMax,
+                loop.steadyMs() + msMax,
                 () ->
                         client.link()
                                 .endWait(
@@ -273,7 +273,7 @@ final class SlotReceivers {
             if (receiver.rules().keepsCopies()) {
                 receiver.rules()
                         .fail("OOM: the target node reached maxmemory during the slot import");
-                receiver.progress(loop.nowMs());
+                receiver.progress(loop.steadyMs());
                 refusedForMemory.add(receiver.client());
                 if (receiver.client().link().queryBufferBytes() > LONG_VALUE_BYTES) {
                     loop.submit(receiver.client().link()::close);
@@ -292,7 +292,7 @@ final class SlotReceivers {
 
     void look(ClusterView view) {
         for (SlotReceiver receiver : List.copyOf(receivers)) {
-            receiver.look(view, cluster.clockMs(), loop.nowMs());
+            receiver.look(view, cluster.steadyMs(), loop.steadyMs());
             if (receiver.rules().isOver()) {
                 receivers.remove(receiver);
             }

@@ -89,7 +89,7 @@ final class SlotSender implements TargetLink.Listener {
     }
 
     void start(ChannelFactory<Channel> sockets, ClusterView view) {
-        rules.connecting(cluster.clockMs());
+        rules.connecting(cluster.steadyMs());
         NodeView node = view.node(target());
         if (node == null) {
             rules.notConnected("target node not found");
@@ -118,14 +118,14 @@ final class SlotSender implements TargetLink.Listener {
         rules.look(
                 SlotOwner.of(view, slots, target()),
                 view.lease().confirmedSinceMs(),
-                cluster.clockMs());
+                cluster.steadyMs());
         progress();
     }
 
     /// Notes the state, and ends the connection after the last one.
     void progress() {
         SlotExport.State state = rules.state();
-        if (record.update(state.word(), rules.message(), loop.nowMs())) {
+        if (record.update(state.word(), rules.message(), loop.steadyMs())) {
             if (state.isLast()) {
                 LOG.info(
                         "slot migration ended name={} slots=\"{}\" target={} state={} clients_waited_ms={}"
@@ -134,7 +134,7 @@ final class SlotSender implements TargetLink.Listener {
                         record.slots(),
                         target(),
                         state.word(),
-                        rules.heldMs(cluster.clockMs()),
+                        rules.heldMs(cluster.steadyMs()),
                         rules.message());
                 close();
             }
@@ -170,14 +170,14 @@ final class SlotSender implements TargetLink.Listener {
             loop.timer(PAUSE_MS, () -> answered(number));
             return;
         }
-        record.heard(loop.nowMs());
+        record.heard(loop.steadyMs());
         record.bytesUnderWay(0);
         if (copy.hasLong() && !rules.state().isLast()) {
-            rules.progressed(cluster.clockMs());
+            rules.progressed(cluster.steadyMs());
             send(copy::continueLong);
             progress();
         } else {
-            rules.answered(number, cluster.clockMs());
+            rules.answered(number, cluster.steadyMs());
             proceed();
         }
     }
@@ -210,7 +210,7 @@ final class SlotSender implements TargetLink.Listener {
             loop.timer(PAUSE_MS, this::proceed);
             return;
         }
-        SlotExport.Step step = rules.next(copy.changedKeys(), cluster.clockMs());
+        SlotExport.Step step = rules.next(copy.changedKeys(), cluster.steadyMs());
         progress();
         if (rules.state() != state && haltAt.equals(rules.state().word())) {
             halted = () -> carryOut(step);

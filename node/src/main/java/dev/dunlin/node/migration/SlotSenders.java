@@ -94,7 +94,7 @@ final class SlotSenders implements KeyChanges {
                         order.target(),
                         cluster.view().myself(),
                         SlotExport.State.CONNECTING.word(),
-                        loop.nowMs());
+                        loop.steadyMs());
         log.add(record, running.size() + waiting.size());
         List<String> credentials = PeerCredentials.of(settings);
         long silenceMsMax = settings.get(Directives.REPL_TIMEOUT) * 1000L;

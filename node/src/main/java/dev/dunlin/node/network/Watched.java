@@ -36,7 +36,7 @@ final class Watched<T> {
         T loaded = source.load();
         current = loaded;
         renewal = new Renewal<>(what, source, loaded);
-        readAtMs = loop.nowMs();
+        readAtMs = loop.steadyMs();
     }
 
     void clear() {
@@ -49,11 +49,14 @@ final class Watched<T> {
     /// @param intervalMs 0 for never
     void tick(long intervalMs) {
         Renewal<T> asked = renewal;
-        if (asked == null || reading || intervalMs == 0 || loop.nowMs() - readAtMs < intervalMs) {
+        if (asked == null
+                || reading
+                || intervalMs == 0
+                || loop.steadyMs() - readAtMs < intervalMs) {
             return;
         }
         reading = true;
-        readAtMs = loop.nowMs();
+        readAtMs = loop.steadyMs();
         background.execute(() -> {
             try {
                 asked.check().ifPresent(found -> loop.offer(() -> take(asked, found)));

@@ -61,7 +61,7 @@ public interface InfoFacts {
             boolean supervised,
             String runId,
             int port,
-            long nowMs,
+            long unixMs,
             long startMs,
             int hz,
             int configuredHz,
@@ -210,7 +210,7 @@ public interface InfoFacts {
     /// @param startMs Unix time in milliseconds
     /// @param usedMemoryThen how many bytes of memory the node that wrote the file used, as the file says
     record Loading(
-            long startMs, long nowMs, long totalBytes, long loadedBytes, long usedMemoryThen) {}
+            long startMs, long unixMs, long totalBytes, long loadedBytes, long usedMemoryThen) {}
 
     record Stats(
             long connections,
@@ -270,8 +270,9 @@ public interface InfoFacts {
     /// @param keyHits keys that had something moved
     /// @param keyMisses keys that had nothing moved
     /// @param totalMs how long defragmenting has run in total
-    /// @param nowMs how long it has been running now
-    record Defrag(long hits, long misses, long keyHits, long keyMisses, long totalMs, long nowMs) {}
+    /// @param currentMs how long the current pass has been running
+    record Defrag(
+            long hits, long misses, long keyHits, long keyMisses, long totalMs, long currentMs) {}
 
     /// Seconds of processor time.
     record Cpu(double system, double user, double loopSystem, double loopUser) {}

@@ -64,7 +64,7 @@ public final class InfoSections {
     }
 
     private static void server(InfoText text, InfoFacts.Server server) {
-        long uptimeSeconds = (server.nowMs() - server.startMs()) / 1000;
+        long uptimeSeconds = (server.unixMs() - server.startMs()) / 1000;
         text.field("redis_version", Version.REDIS)
                 .field("redis_git_sha1", "00000000")
                 .field("redis_git_dirty", 0)
@@ -80,7 +80,7 @@ public final class InfoSections {
                 .field("process_supervised", server.supervised() ? "systemd" : "no")
                 .field("run_id", server.runId())
                 .field("tcp_port", server.port())
-                .field("server_time_usec", server.nowMs() * 1000)
+                .field("server_time_usec", server.unixMs() * 1000)
                 .field("uptime_in_seconds", uptimeSeconds)
                 .field("uptime_in_days", uptimeSeconds / SECONDS_PER_DAY)
                 .field("hz", server.hz())
@@ -231,7 +231,7 @@ public final class InfoSections {
                 .field("active_defrag_key_hits", stats.defrag().keyHits())
                 .field("active_defrag_key_misses", stats.defrag().keyMisses())
                 .field("total_active_defrag_time", stats.defrag().totalMs())
-                .field("current_active_defrag_time", stats.defrag().nowMs())
+                .field("current_active_defrag_time", stats.defrag().currentMs())
                 .field("tracking_total_keys", stats.tracked().keys())
                 .field("tracking_total_items", stats.tracked().items())
                 .field("tracking_total_prefixes", stats.tracked().prefixes())

@@ -21,11 +21,11 @@ public final class LoopStats {
     ///
     /// @param turnsSoFar how often the loop has looked at its sockets
     /// @param busyNsSoFar how long it had something to do
-    public void sample(long nowMs, long turnsSoFar, long busyNsSoFar) {
+    public void sample(long steadyMs, long turnsSoFar, long busyNsSoFar) {
         turns = turnsSoFar;
         busyNs = busyNsSoFar;
-        turnRate.sample(turns, nowMs);
-        busyRate.sample(busyNs, nowMs);
+        turnRate.sample(turns, steadyMs);
+        busyRate.sample(busyNs, steadyMs);
     }
 
     /// Adds the time that commands have taken, each with those that it has run.

@@ -43,10 +43,10 @@ public final class Observation {
 
     /// Samples the memory in use, and counters that only rise. Called at each tick.
     public void sample(
-            long nowMs, long commandsSoFar, long bytesReceived, long bytesSent, long usedBytes) {
-        commands.sample(commandsSoFar, nowMs);
-        received.sample(bytesReceived, nowMs);
-        sent.sample(bytesSent, nowMs);
+            long steadyMs, long commandsSoFar, long bytesReceived, long bytesSent, long usedBytes) {
+        commands.sample(commandsSoFar, steadyMs);
+        received.sample(bytesReceived, steadyMs);
+        sent.sample(bytesSent, steadyMs);
         if (startupBytes < 0) {
             startupBytes = usedBytes;
         }
@@ -54,9 +54,9 @@ public final class Observation {
     }
 
     /// Samples the bytes that replication has received and sent so far. Called at each tick.
-    public void sampleReplication(long nowMs, long bytesReceived, long bytesSent) {
-        receivedOfPrimary.sample(bytesReceived, nowMs);
-        sentToReplicas.sample(bytesSent, nowMs);
+    public void sampleReplication(long steadyMs, long bytesReceived, long bytesSent) {
+        receivedOfPrimary.sample(bytesReceived, steadyMs);
+        sentToReplicas.sample(bytesSent, steadyMs);
     }
 
     /// Updates the peak of the memory in use.

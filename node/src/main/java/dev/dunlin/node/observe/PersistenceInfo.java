@@ -63,7 +63,7 @@ final class PersistenceInfo {
     }
 
     private static void loading(InfoText text, InfoFacts.Loading loading) {
-        long seconds = (loading.nowMs() - loading.startMs()) / 1000;
+        long seconds = (loading.unixMs() - loading.startMs()) / 1000;
         long leftBytes = Math.max(0, loading.totalBytes() - loading.loadedBytes());
         text.field("loading_start_time", loading.startMs() / 1000)
                 .field("loading_total_bytes", loading.totalBytes())

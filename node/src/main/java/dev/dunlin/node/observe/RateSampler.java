@@ -13,15 +13,15 @@ public final class RateSampler {
     private long lastMs;
 
     /// Records the counter's value at a time.
-    public void sample(long value, long nowMs) {
-        if (lastMs != 0 && nowMs > lastMs) {
+    public void sample(long value, long steadyMs) {
+        if (lastMs != 0 && steadyMs > lastMs) {
             // A counter that was reset starts again at 0.
             long rise = Math.max(0, value - lastValue);
-            perSecond[next] = rise * 1000.0 / (nowMs - lastMs);
+            perSecond[next] = rise * 1000.0 / (steadyMs - lastMs);
             next = (next + 1) % SAMPLES;
         }
         lastValue = value;
-        lastMs = nowMs;
+        lastMs = steadyMs;
     }
 
     public double perSecond() {

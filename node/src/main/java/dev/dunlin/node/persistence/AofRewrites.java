@@ -119,8 +119,8 @@ final class AofRewrites {
     }
 
     /// {@return for how many seconds the current rewrite has been running, -1 when there is none}
-    long currentSeconds(long nowMs) {
-        return running == null ? -1 : (nowMs - running.startMs) / 1000;
+    long currentSeconds(long steadyMs) {
+        return running == null ? -1 : (steadyMs - running.startMs) / 1000;
     }
 
     long count() {
@@ -139,23 +139,23 @@ final class AofRewrites {
     /// Starts a rewrite if one is due. Called at each tick, and in a separate turn after a request.
     ///
     /// @param log the log of the file that is to be rewritten
-    void beginIfDue(AofLog log, long nowMs) {
+    void beginIfDue(AofLog log, long steadyMs) {
         if (running != null || log.failure() != null || !bases.mayBegin()) {
             return;
         }
-        boolean suspect = log.isSuspect() && nowMs - lastTryMs >= SUSPECT_PERIOD_MS;
+        boolean suspect = log.isSuspect() && steadyMs - lastTryMs >= SUSPECT_PERIOD_MS;
         boolean grown =
                 rules.isDue(
                         log.totalBytes(),
                         settings.get(Directives.AUTO_AOF_REWRITE_PERCENTAGE),
                         settings.get(Directives.AUTO_AOF_REWRITE_MIN_SIZE),
-                        nowMs);
+                        steadyMs);
         if (scheduled || suspect || grown) {
             LOG.info(
                     "Background append only file rewriting started bytes={} base_bytes={}",
                     log.totalBytes(),
                     rules.baseBytes());
-            var rewrite = new Running(new Behind(log, false), nowMs, () -> {});
+            var rewrite = new Running(new Behind(log, false), steadyMs, () -> {});
             log.startIncrement(problem -> {
                 if (problem != null) {
                     rewrite.diskProblem = problem;
@@ -169,14 +169,14 @@ final class AofRewrites {
     /// Starts the first base of a file that was just created. Only allowed when a snapshot may start.
     ///
     /// @param onFirst called on the loop when it is in place
-    void beginFirst(AofLog log, long nowMs, Runnable onFirst) {
-        begin(new Running(new Behind(log, true), nowMs, onFirst));
+    void beginFirst(AofLog log, long steadyMs, Runnable onFirst) {
+        begin(new Running(new Behind(log, true), steadyMs, onFirst));
     }
 
     /// Starts a base for a node that appends nothing, if a client has asked for one and a snapshot may start.
-    void beginAloneIfDue(Place place, long nowMs) {
+    void beginAloneIfDue(Place place, long steadyMs) {
         if (scheduled && running == null && bases.mayBegin()) {
-            begin(new Running(place, nowMs, () -> {}));
+            begin(new Running(place, steadyMs, () -> {}));
         }
     }
 
@@ -232,15 +232,15 @@ final class AofRewrites {
 
     private void succeeded(Running rewrite) {
         loop.turn();
-        long nowMs = loop.nowMs();
+        long steadyMs = loop.steadyMs();
         long bytes = rewrite.place.totalBytes();
         LOG.info(
                 "Background AOF rewrite finished successfully bytes={} ms={}",
                 bytes,
-                nowMs - rewrite.startMs);
+                steadyMs - rewrite.startMs);
         running = null;
         lastOk = true;
-        lastSeconds = (nowMs - rewrite.startMs) / 1000;
+        lastSeconds = (steadyMs - rewrite.startMs) / 1000;
         count++;
         rules.succeeded(bytes);
         tidy(rewrite.place);
@@ -263,14 +263,14 @@ final class AofRewrites {
     }
 
     private void failed(Running rewrite, String reason) {
-        long nowMs = loop.nowMs();
+        long steadyMs = loop.steadyMs();
         LOG.warn("Background AOF rewrite failed reason=\"{}\"", reason);
         running = null;
-        lastSeconds = (nowMs - rewrite.startMs) / 1000;
+        lastSeconds = (steadyMs - rewrite.startMs) / 1000;
         // A rewrite that was cancelled says nothing about the disk.
         if (!rewrite.cancelled || rewrite.diskProblem != null) {
             lastOk = false;
-            rules.failed(nowMs);
+            rules.failed(steadyMs);
         }
     }
 }

@@ -191,7 +191,7 @@ public final class AppendOnlyFile implements AppendOnly, ReplySafety {
                         BufferShares.ofProcess().fileBytes(),
                         policy(),
                         () -> settings.get(Directives.AOF_TIMESTAMP_ENABLED),
-                        loop::nowMs,
+                        loop::steadyMs,
                         loop::unixMs,
                         loop::submit,
                         this::progressed,
@@ -301,7 +301,7 @@ public final class AppendOnlyFile implements AppendOnly, ReplySafety {
                 loop.offer(() -> {
                     LOG.error("append-only file cannot be begun reason=\"{}\"", reason);
                     if (state == State.OPENING) {
-                        want(loop.nowMs() + RETRY_MS);
+                        want(loop.steadyMs() + RETRY_MS);
                     }
                 });
             }
@@ -323,7 +323,7 @@ public final class AppendOnlyFile implements AppendOnly, ReplySafety {
         state = State.FIRST;
         rewrites.beginFirst(
                 begun,
-                loop.nowMs(),
+                loop.steadyMs(),
                 () -> {
                     if (log == begun) {
                         state = State.ON;
@@ -369,9 +369,9 @@ public final class AppendOnlyFile implements AppendOnly, ReplySafety {
             return;
         }
         if (state == State.ON && current != null) {
-            rewrites.beginIfDue(current, loop.nowMs());
+            rewrites.beginIfDue(current, loop.steadyMs());
         } else if (state == State.OFF && rewrites.isScheduled()) {
-            rewrites.beginAloneIfDue(new Alone(files()), loop.nowMs());
+            rewrites.beginAloneIfDue(new Alone(files()), loop.steadyMs());
         }
     }
 
@@ -437,10 +437,10 @@ public final class AppendOnlyFile implements AppendOnly, ReplySafety {
         if (state == State.FIRST && !rewrites.isUnderWay()) {
             // The first base has failed.
             stop();
-            want(loop.nowMs() + RETRY_MS);
+            want(loop.steadyMs() + RETRY_MS);
         }
         if (state == State.WANTED
-                && loop.nowMs() >= retryAtMs
+                && loop.steadyMs() >= retryAtMs
                 && !loading.isLoading()
                 && !rewrites.isUnderWay()
                 && bases.mayBegin()) {
@@ -518,18 +518,18 @@ public final class AppendOnlyFile implements AppendOnly, ReplySafety {
     // ---- What INFO tells ----
 
     @Override
-    public InfoFacts.Aof facts(long nowMs) {
+    public InfoFacts.Aof facts(long steadyMs) {
         AofLog current = log;
         boolean due = rewrites.isScheduled() || state == State.WANTED;
         // A rewrite begins some milliseconds after the command that asks for it. Scripts that
         // send the command and then wait until none is in progress must not miss it.
-        boolean beginning = due && nowMs >= retryAtMs && bases.mayBegin();
+        boolean beginning = due && steadyMs >= retryAtMs && bases.mayBegin();
         return new InfoFacts.Aof(
                 isOn(),
                 rewrites.isUnderWay() || beginning || state == State.OPENING,
                 due && !beginning,
                 rewrites.lastSeconds(),
-                rewrites.currentSeconds(nowMs),
+                rewrites.currentSeconds(steadyMs),
                 rewrites.lastOk(),
                 rewrites.count(),
                 rewrites.rules().failures(),

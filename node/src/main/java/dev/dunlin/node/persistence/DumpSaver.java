@@ -123,7 +123,7 @@ public final class DumpSaver implements Persistence {
         this.values = values;
         this.makeRoom = makeRoom;
         this.tempName = "temp-" + port + ".rdb";
-        this.lastSaveMs = loop.nowMs();
+        this.lastSaveMs = loop.steadyMs();
         this.lastSaveUnixMs = loop.unixMs();
     }
 
@@ -316,7 +316,7 @@ public final class DumpSaver implements Persistence {
         var standing =
                 new SavePoints.Standing(
                         changes.getAsLong() - changesSaved, lastSaveMs, lastTryMs, lastOk);
-        SavePoints.due(settings.get(Directives.SAVE), standing, loop.nowMs())
+        SavePoints.due(settings.get(Directives.SAVE), standing, loop.steadyMs())
                 .ifPresent(point -> {
                     LOG.info(
                             "{} changes in {} seconds. Saving...",
@@ -335,7 +335,7 @@ public final class DumpSaver implements Persistence {
         }
         wanted = false;
         if (wantedCounts) {
-            lastTryMs = loop.nowMs();
+            lastTryMs = loop.steadyMs();
         }
         saves++;
         KeyspaceSnapshot snapshot = openSnapshot();
@@ -346,7 +346,8 @@ public final class DumpSaver implements Persistence {
             job.hurry();
         }
         saving =
-                new Saving(job, snapshot, wantedCounts, loop.nowMs(), changes.getAsLong(), waiting);
+                new Saving(
+                        job, snapshot, wantedCounts, loop.steadyMs(), changes.getAsLong(), waiting);
         waiting = new ArrayList<>();
         wantedCounts = false;
         LOG.info("Background saving started file={} keys={}", target.file(), snapshot.keysTotal());
@@ -381,7 +382,7 @@ public final class DumpSaver implements Persistence {
 
     private void saved(long changesAtCut) {
         lastOk = true;
-        lastSaveMs = loop.nowMs();
+        lastSaveMs = loop.steadyMs();
         lastSaveUnixMs = loop.unixMs();
         changesSaved = changesAtCut;
     }
@@ -403,11 +404,13 @@ public final class DumpSaver implements Persistence {
             snapshots.sweep();
             return;
         }
-        lastSaveSeconds = !ending.counts ? lastSaveSeconds : (loop.nowMs() - ending.startMs) / 1000;
+        lastSaveSeconds =
+                !ending.counts ? lastSaveSeconds : (loop.steadyMs() - ending.startMs) / 1000;
         switch (outcome) {
             case SnapshotJob.Outcome.Done(long bytes) -> {
                 saved(ending.changesAtCut);
-                LOG.info("DB saved on disk bytes={} ms={}", bytes, loop.nowMs() - ending.startMs);
+                LOG.info(
+                        "DB saved on disk bytes={} ms={}", bytes, loop.steadyMs() - ending.startMs);
             }
             case SnapshotJob.Outcome.Failed(String reason) -> {
                 lastOk &= !ending.counts;
@@ -429,7 +432,7 @@ public final class DumpSaver implements Persistence {
     }
 
     @Override
-    public InfoFacts.Persistence facts(long nowMs) {
+    public InfoFacts.Persistence facts(long unixMs) {
         Saving now = saving;
         var rdb =
                 new InfoFacts.Rdb(
@@ -438,7 +441,7 @@ public final class DumpSaver implements Persistence {
                         isSaving(),
                         lastOk,
                         lastSaveSeconds,
-                        now == null ? -1 : (loop.nowMs() - now.startMs) / 1000,
+                        now == null ? -1 : (loop.steadyMs() - now.startMs) / 1000,
                         saves,
                         now == null ? 0 : now.snapshot.keysProcessed(),
                         now == null ? 0 : now.snapshot.keysTotal(),
@@ -448,7 +451,7 @@ public final class DumpSaver implements Persistence {
                 progress.isLoading()
                         ? new InfoFacts.Loading(
                                 progress.startMs(),
-                                nowMs,
+                                unixMs,
                                 progress.totalBytes(),
                                 progress.loadedBytes(),
                                 progress.usedMemoryThen())

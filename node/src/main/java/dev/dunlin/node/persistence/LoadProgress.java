@@ -21,9 +21,9 @@ public final class LoadProgress {
     /// A load starts.
     ///
     /// @param bytes size of all files that will be read
-    void begin(long bytes, long nowMs) {
+    void begin(long bytes, long unixMs) {
         loading = true;
-        startMs = nowMs;
+        startMs = unixMs;
         totalBytes = bytes;
         loadedBytes = 0;
         usedMemoryThen = 0;

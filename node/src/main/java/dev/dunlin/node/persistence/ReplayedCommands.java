@@ -81,7 +81,7 @@ final class ReplayedCommands {
     /// Runs all commands of a block.
     ///
     /// @return why the replay has stopped at a command that must not be skipped, or null
-    @Nullable String run(CommandBlock block, long nowMs, String file) {
+    @Nullable String run(CommandBlock block, long unixMs, String file) {
         log.mute(true);
         try {
             while (block.nextCommand()) {
@@ -96,12 +96,12 @@ final class ReplayedCommands {
                 }
                 unread.begin(false);
                 long mark = unread.mark();
-                runner.run(client, null, args, nowMs, unread);
+                runner.run(client, null, args, unixMs, unread);
                 unread.rewind(mark);
                 client.commandEnded();
                 RespError failure = runner.failure();
                 if (failure != null) {
-                    errors.report(failure, client.lastCommand(), nowMs);
+                    errors.report(failure, client.lastCommand(), unixMs);
                     if (NOT_UNDERSTOOD.stream().anyMatch(failure.toString()::startsWith)) {
                         return "Unsupported form of command '"
                                 + word(0)

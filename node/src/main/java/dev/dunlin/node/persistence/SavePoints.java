@@ -25,11 +25,12 @@ public final class SavePoints {
     private SavePoints() {}
 
     /// {@return the first point that is due now}
-    public static Optional<SavePoint> due(List<SavePoint> points, Standing standing, long nowMs) {
-        if (!standing.lastOk() && nowMs - standing.lastTryMs() <= RETRY_MS) {
+    public static Optional<SavePoint> due(
+            List<SavePoint> points, Standing standing, long steadyMs) {
+        if (!standing.lastOk() && steadyMs - standing.lastTryMs() <= RETRY_MS) {
             return Optional.empty();
         }
-        long seconds = (nowMs - standing.lastSaveMs()) / 1000;
+        long seconds = (steadyMs - standing.lastSaveMs()) / 1000;
         for (SavePoint point : points) {
             if (standing.changes() >= point.changes() && seconds > point.seconds()) {
                 return Optional.of(point);

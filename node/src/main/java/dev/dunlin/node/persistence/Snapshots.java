@@ -98,7 +98,7 @@ public final class Snapshots {
     private boolean isHopeless() {
         return use != Use.SYNC
                 && crowdedSinceMs != 0
-                && loop.nowMs() - crowdedSinceMs > HOLD_MS_MAX;
+                && loop.steadyMs() - crowdedSinceMs > HOLD_MS_MAX;
     }
 
     /// Watches the current snapshot, and cleans up after an abandoned one. Called at each tick.
@@ -107,7 +107,7 @@ public final class Snapshots {
         if (current == null || !current.isCrowded()) {
             crowdedSinceMs = 0;
         } else if (crowdedSinceMs == 0) {
-            crowdedSinceMs = loop.nowMs();
+            crowdedSinceMs = loop.steadyMs();
         }
         sweep();
     }

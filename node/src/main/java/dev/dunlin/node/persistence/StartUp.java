@@ -97,7 +97,7 @@ public final class StartUp {
     }
 
     private void loadDump(Consumer<Result> onDone) {
-        long startMs = loop.nowMs();
+        long startMs = loop.steadyMs();
         // The role in a cluster is not known yet, and a replica must not drop keys
         // that its primary still has.
         boolean primary =
@@ -129,7 +129,7 @@ public final class StartUp {
                                             "DB loaded from disk keys={} expired={} ms={}",
                                             loader.keys(),
                                             loader.keysExpired(),
-                                            loop.nowMs() - startMs);
+                                            loop.steadyMs() - startMs);
                                     yield new Result.Ready(loader.cut());
                                 }
                                 case LoadResult.Failed(String reason) ->

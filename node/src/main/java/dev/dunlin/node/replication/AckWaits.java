@@ -56,13 +56,13 @@ public final class AckWaits {
 
     /// Ends the waits whose goal is reached or whose deadline has passed. Called after ACKs, and about every
     /// 100 ms for the deadlines.
-    public void check(ReplicaAcks acks, long nowMs) {
+    public void check(ReplicaAcks acks, long steadyMs) {
         if (waits.isEmpty()) {
             return;
         }
         List<Wait> done = new ArrayList<>();
         for (Wait wait : waits) {
-            if (nowMs >= wait.deadlineMs || wait.goal.isReached(acks)) {
+            if (steadyMs >= wait.deadlineMs || wait.goal.isReached(acks)) {
                 done.add(wait);
             }
         }

@@ -76,7 +76,7 @@ public final class Failover {
     ///
     /// @param replica whether this node is a replica
     /// @return the error for the client, or empty when the failover has started
-    Optional<String> begin(Request request, boolean replica, ReplicaAcks acks, long nowMs) {
+    Optional<String> begin(Request request, boolean replica, ReplicaAcks acks, long steadyMs) {
         String refusal = refusal(request, replica, acks);
         if (refusal != null) {
             return Optional.of(refusal);
@@ -85,12 +85,14 @@ public final class Failover {
         target = request.target();
         force = request.force();
         deadlineMs =
-                request.timeoutMs() == 0 ? Long.MAX_VALUE : saturated(nowMs, request.timeoutMs());
+                request.timeoutMs() == 0
+                        ? Long.MAX_VALUE
+                        : saturated(steadyMs, request.timeoutMs());
         return Optional.empty();
     }
 
-    private static long saturated(long nowMs, long timeoutMs) {
-        return timeoutMs > Long.MAX_VALUE - nowMs ? Long.MAX_VALUE : nowMs + timeoutMs;
+    private static long saturated(long steadyMs, long timeoutMs) {
+        return timeoutMs > Long.MAX_VALUE - steadyMs ? Long.MAX_VALUE : steadyMs + timeoutMs;
     }
 
     private @Nullable String refusal(Request request, boolean replica, ReplicaAcks acks) {
@@ -128,11 +130,11 @@ public final class Failover {
     }
 
     /// Checks whether the role can be handed over. Called after each acknowledgement and at each tick.
-    Step next(ReplicaAcks acks, long offset, long nowMs) {
+    Step next(ReplicaAcks acks, long offset, long steadyMs) {
         if (state != State.WAITING_FOR_SYNC) {
             return WAIT;
         }
-        if (nowMs >= deadlineMs) {
+        if (steadyMs >= deadlineMs) {
             if (!force || target.isEmpty()) {
                 return new Step.GiveUp("Replica never caught up before timeout");
             }

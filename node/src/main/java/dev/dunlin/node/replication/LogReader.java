@@ -134,8 +134,8 @@ public final class LogReader implements AutoCloseable {
         log.remove(this);
     }
 
-    /// {@return whether the reader exceeds one of its limits} `nowMs` only matters for the soft one.
-    boolean overLimit(long endOffset, long backlogBytes, long nowMs) {
+    /// {@return whether the reader exceeds one of its limits} `steadyMs` only matters for the soft one.
+    boolean overLimit(long endOffset, long backlogBytes, long steadyMs) {
         long lag = endOffset - offset;
         if (limit.overHard(lag, backlogBytes)) {
             return true;
@@ -145,9 +145,9 @@ public final class LogReader implements AutoCloseable {
             return false;
         }
         if (overSoftSinceMs == NOT_OVER) {
-            overSoftSinceMs = nowMs;
+            overSoftSinceMs = steadyMs;
         }
-        return nowMs - overSoftSinceMs >= limit.softMs();
+        return steadyMs - overSoftSinceMs >= limit.softMs();
     }
 
     boolean overHardLimit(long endOffset, long backlogBytes) {

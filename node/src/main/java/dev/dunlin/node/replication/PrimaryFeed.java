@@ -85,7 +85,7 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
     void startPartial(ReplicationState state, long nextByte, LogReaderLimit limit) {
         sendLine(options.psync2() ? "+CONTINUE " + state.history().id() : "+CONTINUE");
         openReader(state.log(), nextByte - 1, limit);
-        progress.enter(ReplicaState.ONLINE, host.nowMs());
+        progress.enter(ReplicaState.ONLINE, host.steadyMs());
         pump();
     }
 
@@ -112,7 +112,7 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
 
     /// Sends the first line of the transfer. After it no keepalive may be sent, because the replica would take it for data.
     void beginSnapshot(String header) {
-        progress.enter(ReplicaState.SEND_SNAPSHOT, host.nowMs());
+        progress.enter(ReplicaState.SEND_SNAPSHOT, host.steadyMs());
         sendLine(header);
     }
 
@@ -125,8 +125,8 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
         stats.bytesSent += slice.readableBytes();
         socket.send(slice);
         // The socket has accepted the slices before this one, so the replica is alive.
-        progress.onHeard(host.nowMs());
-        progress.onTook(host.nowMs());
+        progress.onHeard(host.steadyMs());
+        progress.onTook(host.steadyMs());
     }
 
     /// The data set has been sent.
@@ -138,7 +138,7 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
             socket.closeAfterWrites();
             return;
         }
-        progress.enter(marked ? ReplicaState.AWAIT_ACK : ReplicaState.ONLINE, host.nowMs());
+        progress.enter(marked ? ReplicaState.AWAIT_ACK : ReplicaState.ONLINE, host.steadyMs());
         pump();
     }
 
@@ -146,9 +146,9 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
 
     /// REPLCONF ACK.
     void onAck(long offset) {
-        progress.onAck(offset, host.nowMs());
+        progress.onAck(offset, host.steadyMs());
         if (progress.state() == ReplicaState.AWAIT_ACK) {
-            progress.enter(ReplicaState.ONLINE, host.nowMs());
+            progress.enter(ReplicaState.ONLINE, host.steadyMs());
             pump();
         }
     }
@@ -243,7 +243,7 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
             written = true;
         }
         if (written) {
-            progress.onTook(host.nowMs());
+            progress.onTook(host.steadyMs());
             socket.flush();
         }
     }

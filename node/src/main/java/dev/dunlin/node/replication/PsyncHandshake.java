@@ -43,13 +43,13 @@ public final class PsyncHandshake {
     /// What happened.
     public sealed interface Event {
         /// The connection is open.
-        record Connected(long nowMs) implements Event {}
+        record Connected(long steadyMs) implements Event {}
 
         /// A line came, without its line end; empty for a keepalive.
-        record Line(String text, long nowMs) implements Event {}
+        record Line(String text, long steadyMs) implements Event {}
 
         /// Time passed.
-        record Tick(long nowMs) implements Event {}
+        record Tick(long steadyMs) implements Event {}
     }
 
     /// What to do, in this order.
@@ -157,29 +157,29 @@ public final class PsyncHandshake {
     /// Processes an event and returns what to do. No more lines may be passed in once the handshake is [#done].
     public List<Action> step(Event event) {
         return switch (event) {
-            case Event.Connected(long nowMs) -> onConnected(nowMs);
-            case Event.Line(String text, long nowMs) -> onLine(text, nowMs);
-            case Event.Tick(long nowMs) -> onTick(nowMs);
+            case Event.Connected(long steadyMs) -> onConnected(steadyMs);
+            case Event.Line(String text, long steadyMs) -> onLine(text, steadyMs);
+            case Event.Tick(long steadyMs) -> onTick(steadyMs);
         };
     }
 
-    private List<Action> onConnected(long nowMs) {
+    private List<Action> onConnected(long steadyMs) {
         if (state != State.AWAIT_CONNECTION) {
             throw Invariant.broken("connected in state " + state);
         }
-        lastHeardMs = nowMs;
+        lastHeardMs = steadyMs;
         state = State.AWAIT_PONG;
         return List.of(command("PING"));
     }
 
-    private List<Action> onTick(long nowMs) {
-        if (state == State.DONE || nowMs - lastHeardMs < timeoutMs) {
+    private List<Action> onTick(long steadyMs) {
+        if (state == State.DONE || steadyMs - lastHeardMs < timeoutMs) {
             return List.of();
         }
         return giveUp(Failure.TIMED_OUT, "no answer in state " + state);
     }
 
-    private List<Action> onLine(String line, long nowMs) {
+    private List<Action> onLine(String line, long steadyMs) {
         return switch (state) {
             case AWAIT_CONNECTION, DONE -> throw Invariant.broken("line in state " + state);
             case AWAIT_PONG -> line.isEmpty() ? List.of() : onPong(line);
@@ -188,7 +188,7 @@ public final class PsyncHandshake {
             case AWAIT_NODE_ID ->
                     line.isEmpty() || line.startsWith("$") ? List.of() : onNodeId(line);
             case AWAIT_PSYNC -> {
-                lastHeardMs = nowMs;
+                lastHeardMs = steadyMs;
                 yield line.isEmpty() ? List.of() : onPsyncReply(line);
             }
         };

@@ -51,11 +51,11 @@ public final class ReplicaAcks {
 
     /// {@return how many online replicas were last heard from at most `maxLagSeconds` ago} The lag is counted in whole seconds, as
     /// in Redis.
-    public int countGood(int maxLagSeconds, long nowMs) {
+    public int countGood(int maxLagSeconds, long steadyMs) {
         long maxLagMs = maxLagSeconds * 1000L + 999;
         int count = 0;
         for (ReplicaProgress replica : replicas) {
-            if (replica.state() == ReplicaState.ONLINE && replica.lagMs(nowMs) <= maxLagMs) {
+            if (replica.state() == ReplicaState.ONLINE && replica.lagMs(steadyMs) <= maxLagMs) {
                 count++;
             }
         }
@@ -63,9 +63,9 @@ public final class ReplicaAcks {
     }
 
     /// {@return whether `min-replicas-to-write` and `min-replicas-max-lag` allow writes} Setting either to 0 disables the rule.
-    public boolean enoughForWrite(int minReplicas, int maxLagSeconds, long nowMs) {
+    public boolean enoughForWrite(int minReplicas, int maxLagSeconds, long steadyMs) {
         return minReplicas == 0
                 || maxLagSeconds == 0
-                || countGood(maxLagSeconds, nowMs) >= minReplicas;
+                || countGood(maxLagSeconds, steadyMs) >= minReplicas;
     }
 }

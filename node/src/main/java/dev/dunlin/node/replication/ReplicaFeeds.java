@@ -121,7 +121,7 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
                         options.listeningPort(),
                         sendsAcks,
                         ReplicaState.WAIT_SNAPSHOT,
-                        host.nowMs());
+                        host.steadyMs());
         PrimaryFeed feed = new PrimaryFeed(channel, options, progress, host, state.stats(), this);
         feeds.add(feed);
         acks.add(progress);
@@ -136,7 +136,7 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
             return;
         }
         if (waiting.isEmpty()) {
-            waitingSinceMs = host.nowMs();
+            waitingSinceMs = host.steadyMs();
         }
         waiting.add(feed);
         startIfDue(config);
@@ -151,11 +151,11 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
             log.holdWritesAbove(Long.MAX_VALUE);
             return;
         }
-        long nowMs = host.nowMs();
+        long steadyMs = host.steadyMs();
         double sent = running == null ? 0 : running.sentPart();
         double share = 1;
         for (PrimaryFeed feed : feeds) {
-            share = Math.min(share, ReplicaRoom.share(feed.progress(), sent, nowMs));
+            share = Math.min(share, ReplicaRoom.share(feed.progress(), sent, steadyMs));
         }
         long allowed = (long) (share * bytesMax);
         log.holdWritesAbove(allowed);
@@ -168,13 +168,13 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
                     feed.behindBytes(log) > allowed / 2
                             || (snapshotCrowded
                                     && feed.progress().state() == ReplicaState.SEND_SNAPSHOT);
-            if (holds && ReplicaRoom.isStalled(feed.progress(), nowMs)) {
+            if (holds && ReplicaRoom.isStalled(feed.progress(), steadyMs)) {
                 LOG.warn(
                         "replica dropped replica={}:{} reason=output_buffer behind_bytes={} silent_ms={}",
                         feed.progress().ip(),
                         feed.progress().port(),
                         feed.behindBytes(log),
-                        feed.progress().lagMs(nowMs));
+                        feed.progress().lagMs(steadyMs));
                 feed.close();
             }
         }
@@ -195,7 +195,7 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         boolean marked = wantsMark(waiting.getFirst(), config);
         boolean enough =
                 config.snapshotReplicasMax() > 0 && waiting.size() >= config.snapshotReplicasMax();
-        if (!marked || enough || host.nowMs() - waitingSinceMs >= config.snapshotDelayMs()) {
+        if (!marked || enough || host.steadyMs() - waitingSinceMs >= config.snapshotDelayMs()) {
             start(marked, config);
         }
     }
@@ -250,7 +250,7 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
                 sync.add(feed, log, config.outputLimit());
             }
         }
-        waitingSinceMs = host.nowMs();
+        waitingSinceMs = host.steadyMs();
         sync.schedule();
     }
 

@@ -130,10 +130,10 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         this.host = host;
         this.loop = loop;
         this.owner = owner;
-        this.heardMs = host.nowMs();
+        this.heardMs = host.steadyMs();
         this.handshake =
                 new PsyncHandshake(
-                        config.identity(), primaryId, request, config.timeoutMs(), host.nowMs());
+                        config.identity(), primaryId, request, config.timeoutMs(), host.steadyMs());
     }
 
     // ---- From the owner ----
@@ -212,9 +212,9 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     }
 
     /// Gives the handshake the time, because it checks its own timeout.
-    void tick(long nowMs) {
+    void tick(long steadyMs) {
         if (!handshake.done()) {
-            act(handshake.step(new PsyncHandshake.Event.Tick(nowMs)));
+            act(handshake.step(new PsyncHandshake.Event.Tick(steadyMs)));
         }
     }
 
@@ -312,7 +312,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     public void channelActive(ChannelHandlerContext ctx) {
         if (!closed) {
             enter(LinkState.HANDSHAKE);
-            heardMs = host.nowMs();
+            heardMs = host.steadyMs();
             act(handshake.step(new PsyncHandshake.Event.Connected(heardMs)));
         }
     }
@@ -349,7 +349,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
             ReferenceCountUtil.release(message);
             throw Invariant.broken("not bytes: " + message.getClass());
         }
-        heardMs = host.nowMs();
+        heardMs = host.steadyMs();
         state.stats().bytesReceived += in.readableBytes();
         try {
             read(in);
@@ -600,7 +600,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         stream =
                 new ReplicaStreamParser(
                         state.log().offset(), ReplicaStreamParser.HELD_BYTES_MAX, this);
-        heardMs = host.nowMs();
+        heardMs = host.steadyMs();
         enter(LinkState.CONNECTED);
         if (throttled) {
             setAutoRead(false);

@@ -22,20 +22,21 @@ public final class ReplicaProgress {
     /// @param ip the announced address, or else the one it connects from
     /// @param port the announced listening port, 0 if there is none
     /// @param sendsAcks false for a peer that used SYNC: it never acknowledges, and is not timed out for it
-    public ReplicaProgress(String ip, int port, boolean sendsAcks, ReplicaState state, long nowMs) {
+    public ReplicaProgress(
+            String ip, int port, boolean sendsAcks, ReplicaState state, long steadyMs) {
         this.ip = ip;
         this.port = port;
         this.sendsAcks = sendsAcks;
         this.state = state;
-        this.heardMs = nowMs;
-        this.stateSinceMs = nowMs;
-        this.tookMs = nowMs;
+        this.heardMs = steadyMs;
+        this.stateSinceMs = steadyMs;
+        this.tookMs = steadyMs;
     }
 
     /// REPLCONF ACK. An offset lower than the last one is ignored, because what was acknowledged stays acknowledged.
-    public void onAck(long offset, long nowMs) {
+    public void onAck(long offset, long steadyMs) {
         ackOffset = Math.max(ackOffset, offset);
-        heardMs = nowMs;
+        heardMs = steadyMs;
     }
 
     /// REPLCONF ACK ... FACK: the offset up to which the replica has the stream on disk.
@@ -44,23 +45,23 @@ public final class ReplicaProgress {
     }
 
     /// The replica sent something that shows it is alive, such as the line end of one that is loading.
-    public void onHeard(long nowMs) {
-        heardMs = nowMs;
+    public void onHeard(long steadyMs) {
+        heardMs = steadyMs;
     }
 
     /// Its socket accepted bytes of the data set or of the log.
-    void onTook(long nowMs) {
-        tookMs = nowMs;
+    void onTook(long steadyMs) {
+        tookMs = steadyMs;
     }
 
     /// Enters another state. This counts as hearing from the replica, so that a long transfer does not look like silence.
-    public void enter(ReplicaState next, long nowMs) {
+    public void enter(ReplicaState next, long steadyMs) {
         if (state == ReplicaState.SEND_SNAPSHOT) {
-            transferMs = nowMs - stateSinceMs;
+            transferMs = steadyMs - stateSinceMs;
         }
         state = next;
-        stateSinceMs = nowMs;
-        heardMs = nowMs;
+        stateSinceMs = steadyMs;
+        heardMs = steadyMs;
     }
 
     /// {@return the state of the replica}
@@ -99,8 +100,8 @@ public final class ReplicaProgress {
     }
 
     /// {@return time since it was last heard from; INFO's `lag` is this in seconds}
-    public long lagMs(long nowMs) {
-        return Math.max(0, nowMs - heardMs);
+    public long lagMs(long steadyMs) {
+        return Math.max(0, steadyMs - heardMs);
     }
 
     /// {@return its address}

@@ -34,27 +34,27 @@ final class ReplicaRoom {
     /// {@return the part of the replica's output buffer limit at which writes start to wait, from 0 to 1}
     ///
     /// @param sent part of the data set that was sent, from 0 to 1; only used while it is being sent
-    static double share(ReplicaProgress replica, double sent, long nowMs) {
+    static double share(ReplicaProgress replica, double sent, long steadyMs) {
         return switch (replica.state()) {
             case WAIT_SNAPSHOT -> SENDING_FIRST;
             case SEND_SNAPSHOT -> SENDING_FIRST + (SENDING_LAST - SENDING_FIRST) * sent;
-            case AWAIT_ACK -> loading(replica, nowMs);
-            case ONLINE -> replica.isLoading() ? loading(replica, nowMs) : FOLLOWING;
+            case AWAIT_ACK -> loading(replica, steadyMs);
+            case ONLINE -> replica.isLoading() ? loading(replica, steadyMs) : FOLLOWING;
         };
     }
 
     /// Nobody knows how long loading takes; sending took about as long. So the result grows ever more slowly, and there
     /// is always some room left.
-    private static double loading(ReplicaProgress replica, long nowMs) {
+    private static double loading(ReplicaProgress replica, long steadyMs) {
         double expectedMs = Math.max(1, replica.transferMs());
-        double spentMs = Math.max(0, nowMs - replica.stateSinceMs());
+        double spentMs = Math.max(0, steadyMs - replica.stateSinceMs());
         return SENDING_LAST + (LOADING_LAST - SENDING_LAST) * spentMs / (spentMs + expectedMs);
     }
 
     /// {@return whether the replica makes no progress, so that writes should not wait for it}
-    static boolean isStalled(ReplicaProgress replica, long nowMs) {
-        long idleMs = nowMs - replica.tookMs();
-        if (Math.min(idleMs, replica.lagMs(nowMs)) > SILENT_MS_MAX) {
+    static boolean isStalled(ReplicaProgress replica, long steadyMs) {
+        long idleMs = steadyMs - replica.tookMs();
+        if (Math.min(idleMs, replica.lagMs(steadyMs)) > SILENT_MS_MAX) {
             return true;
         }
         return switch (replica.state()) {

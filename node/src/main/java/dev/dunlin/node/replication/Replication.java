@@ -148,7 +148,7 @@ public final class Replication implements AutoCloseable {
                 isDiverged(),
                 isRefusingPrimary(),
                 backoff.failures(),
-                backoff.remainingMs(host.nowMs()));
+                backoff.remainingMs(host.steadyMs()));
     }
 
     private boolean isRefusingPrimary() {
@@ -419,7 +419,8 @@ public final class Replication implements AutoCloseable {
     ///
     /// @return the error for the client, or empty when the failover has started
     public Optional<String> failOver(Failover.Request request) {
-        Optional<String> refusal = failover.begin(request, primary != null, acks(), host.nowMs());
+        Optional<String> refusal =
+                failover.begin(request, primary != null, acks(), host.steadyMs());
         if (refusal.isEmpty()) {
             LOG.info("failover requested target={}", failover.target());
             writesPaused = true;
@@ -445,7 +446,7 @@ public final class Replication implements AutoCloseable {
     }
 
     private void checkFailover() {
-        switch (failover.next(acks(), log().offset(), host.nowMs())) {
+        switch (failover.next(acks(), log().offset(), host.steadyMs())) {
             case Failover.Step.Wait _ -> {}
             case Failover.Step.GiveUp(String reason) -> abortFailover(reason);
             case Failover.Step.Follow(Primary target, boolean synced) -> {
@@ -500,7 +501,7 @@ public final class Replication implements AutoCloseable {
         if (arguments.size() >= 4 && arguments.get(2).equalsIgnoreCase("fack")) {
             feed.progress().onFsynced(parseOffset(arguments.get(3)));
         }
-        waits.check(acks(), host.nowMs());
+        waits.check(acks(), host.steadyMs());
         checkFailover();
     }
 
@@ -589,7 +590,7 @@ public final class Replication implements AutoCloseable {
     /// @return a handle for [#cancelWait], or empty when the wait is over already
     public Optional<AckWaits.Wait> waitForAcks(
             AckWaits.Goal goal, long deadlineMs, Runnable onDone) {
-        if (goal.isReached(acks()) || host.nowMs() >= deadlineMs) {
+        if (goal.isReached(acks()) || host.steadyMs() >= deadlineMs) {
             onDone.run();
             return Optional.empty();
         }
@@ -599,7 +600,7 @@ public final class Replication implements AutoCloseable {
 
     /// To be called when something has changed that clients may be waiting for, such as how much of the log is on disk.
     public void checkWaits() {
-        waits.check(acks(), host.nowMs());
+        waits.check(acks(), host.steadyMs());
     }
 
     /// Asks all replicas for their offsets at the end of this turn.
@@ -627,36 +628,36 @@ public final class Replication implements AutoCloseable {
     }
 
     /// Does what is due. Called about every 100 ms.
-    public void tick(long nowMs) {
+    public void tick(long steadyMs) {
         ReplicaLink current = link;
         if (current != null) {
-            current.tick(nowMs);
+            current.tick(steadyMs);
         }
         if (linkState() == LinkState.CONNECTED) {
-            backoff.linkStillUp(nowMs);
+            backoff.linkStillUp(steadyMs);
         }
         if (keepsBacklog && primary == null && !awaitsRole) {
             state.ensureBacklog();
         }
-        for (ReplicationCron.Duty duty : cron.tick(nowMs, config, view(nowMs))) {
+        for (ReplicationCron.Duty duty : cron.tick(steadyMs, config, view(steadyMs))) {
             perform(duty);
         }
-        log().enforceLimits(nowMs);
+        log().enforceLimits(steadyMs);
         feeds.startIfDue(config);
         feeds.watchRoom(config);
-        waits.check(acks(), nowMs);
+        waits.check(acks(), steadyMs);
         checkFailover();
         endOfTurn();
     }
 
-    private ReplicationCron.View view(long nowMs) {
+    private ReplicationCron.View view(long steadyMs) {
         return new ReplicationCron.View(
                 primary == null,
                 writesPaused || leaving,
                 log().backlogActive(),
                 acks().replicas(),
                 linkState(),
-                link == null ? nowMs : link.heardMs());
+                link == null ? steadyMs : link.heardMs());
     }
 
     private void perform(ReplicationCron.Duty duty) {
@@ -671,7 +672,7 @@ public final class Replication implements AutoCloseable {
                 }
             }
             case ReplicationCron.Duty.Connect() -> {
-                if (backoff.remainingMs(host.nowMs()) == 0) {
+                if (backoff.remainingMs(host.steadyMs()) == 0) {
                     connect();
                 }
             }
@@ -711,7 +712,7 @@ public final class Replication implements AutoCloseable {
                 }
                 if (entered == LinkState.CONNECTED) {
                     lastLinkFailure = "";
-                    backoff.linkUp(host.nowMs());
+                    backoff.linkUp(host.steadyMs());
                     olderPrimary.continued(history().id(), log().offset());
                     forgetHistory = false;
                 }
@@ -750,13 +751,13 @@ public final class Replication implements AutoCloseable {
         public void onDiverged(String reason) {
             state.diverged();
             stats().divergences++;
-            backoff.failed(host.nowMs());
+            backoff.failed(host.steadyMs());
             LOG.error(
                     "replica diverged: it could not apply a write of its primary. It acknowledges"
                             + " nothing and cannot be elected until a full sync has repaired it"
                             + " offset={} retry_in_ms={} reason=\"{}\"",
                     log().offset(),
-                    backoff.remainingMs(host.nowMs()),
+                    backoff.remainingMs(host.steadyMs()),
                     reason);
             feeds.closeAll();
             host.diverged();
@@ -803,11 +804,11 @@ public final class Replication implements AutoCloseable {
             }
             if (from == link) {
                 if (from.isFullSyncUnfinished()) {
-                    backoff.failed(host.nowMs());
+                    backoff.failed(host.steadyMs());
                     LOG.warn(
                             "full sync failed failures={} retry_in_ms={} reason={}",
                             backoff.failures(),
-                            backoff.remainingMs(host.nowMs()),
+                            backoff.remainingMs(host.steadyMs()),
                             reason);
                 } else if (!reason.equals(lastLinkFailure)) {
                     // Attempts are repeated every second; the same failure is logged only once.

@@ -62,32 +62,32 @@ public final class ReplicationCron {
     private long lastReplicaMs;
     private boolean started;
 
-    /// {@return what is due at `nowMs`, to be done in this order}
-    public List<Duty> tick(long nowMs, ReplicationConfig config, View view) {
+    /// {@return what is due at `steadyMs`, to be done in this order}
+    public List<Duty> tick(long steadyMs, ReplicationConfig config, View view) {
         if (!started) {
             started = true;
-            lastPingMs = nowMs;
-            lastReplicaMs = nowMs;
+            lastPingMs = steadyMs;
+            lastReplicaMs = steadyMs;
         }
         if (!view.replicas().isEmpty()) {
-            lastReplicaMs = nowMs;
+            lastReplicaMs = steadyMs;
         }
         List<Duty> duties = new ArrayList<>();
-        linkTimeout(nowMs, config, view, duties);
-        if (nowMs < nextBeatMs) {
+        linkTimeout(steadyMs, config, view, duties);
+        if (steadyMs < nextBeatMs) {
             return duties;
         }
-        nextBeatMs = nowMs + BEAT_MS;
+        nextBeatMs = steadyMs + BEAT_MS;
         linkBeat(view, duties);
-        ping(nowMs, config, view, duties);
-        replicaBeat(nowMs, config, view, duties);
-        backlog(nowMs, config, view, duties);
+        ping(steadyMs, config, view, duties);
+        replicaBeat(steadyMs, config, view, duties);
+        backlog(steadyMs, config, view, duties);
         return duties;
     }
 
     private static void linkTimeout(
-            long nowMs, ReplicationConfig config, View view, List<Duty> duties) {
-        boolean silent = nowMs - view.linkHeardMs() > config.timeoutMs();
+            long steadyMs, ReplicationConfig config, View view, List<Duty> duties) {
+        boolean silent = steadyMs - view.linkHeardMs() > config.timeoutMs();
         switch (view.link()) {
             // The handshake has its own timeout, and loading has none.
             case NONE, CONNECT, CONNECTING, HANDSHAKE, LOADING -> {}
@@ -108,21 +108,21 @@ public final class ReplicationCron {
         }
     }
 
-    private void ping(long nowMs, ReplicationConfig config, View view, List<Duty> duties) {
+    private void ping(long steadyMs, ReplicationConfig config, View view, List<Duty> duties) {
         // A replica forwards its primary's PINGs and never adds one.
-        if (nowMs - lastPingMs < config.pingPeriodMs()) {
+        if (steadyMs - lastPingMs < config.pingPeriodMs()) {
             return;
         }
-        lastPingMs = nowMs;
+        lastPingMs = steadyMs;
         if (view.primary() && !view.writesPaused() && !view.replicas().isEmpty()) {
             duties.add(new Duty.Ping());
         }
     }
 
     private static void replicaBeat(
-            long nowMs, ReplicationConfig config, View view, List<Duty> duties) {
+            long steadyMs, ReplicationConfig config, View view, List<Duty> duties) {
         for (ReplicaProgress replica : view.replicas()) {
-            boolean silent = replica.lagMs(nowMs) > config.timeoutMs();
+            boolean silent = replica.lagMs(steadyMs) > config.timeoutMs();
             switch (replica.state()) {
                 case WAIT_SNAPSHOT -> duties.add(new Duty.KeepAlive(replica));
                 case SEND_SNAPSHOT, AWAIT_ACK -> {
@@ -139,11 +139,11 @@ public final class ReplicationCron {
         }
     }
 
-    private void backlog(long nowMs, ReplicationConfig config, View view, List<Duty> duties) {
+    private void backlog(long steadyMs, ReplicationConfig config, View view, List<Duty> duties) {
         boolean forgotten =
                 config.backlogTtlMs() > 0
                         && view.replicas().isEmpty()
-                        && nowMs - lastReplicaMs > config.backlogTtlMs();
+                        && steadyMs - lastReplicaMs > config.backlogTtlMs();
         // A replica keeps its backlog, so that it can serve its siblings when it is promoted.
         if (view.primary() && view.backlogActive() && forgotten) {
             duties.add(new Duty.DropBacklog());

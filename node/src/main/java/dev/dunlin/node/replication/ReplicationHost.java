@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread: all methods are called on the node's loop, and must not block it.
 public interface ReplicationHost {
     /// {@return the loop's time in milliseconds} The clock is read once per turn.
-    long nowMs();
+    long steadyMs();
 
     /// {@return the executor that writes files and resolves names}
     Executor background();

@@ -23,11 +23,11 @@ public record ReplicationInfo(
             new ReplicationInfo(100, true, true, "no-failover", 0);
 
     /// Appends the lines of the section, without its title.
-    public void write(StringBuilder text, Replication replication, long nowMs) {
+    public void write(StringBuilder text, Replication replication, long steadyMs) {
         Optional<Replication.Primary> primary = replication.primary();
         field(text, "role", primary.isPresent() ? "slave" : "master");
-        primary.ifPresent(address -> writeLink(text, replication, address, nowMs));
-        writeReplicas(text, replication, nowMs);
+        primary.ifPresent(address -> writeLink(text, replication, address, steadyMs));
+        writeReplicas(text, replication, steadyMs);
         field(text, "master_failover_state", failoverState);
         field(text, "master_replid", replication.history().id());
         field(text, "master_replid2", replication.history().previous());
@@ -54,7 +54,10 @@ public record ReplicationInfo(
     }
 
     private void writeLink(
-            StringBuilder text, Replication replication, Replication.Primary address, long nowMs) {
+            StringBuilder text,
+            Replication replication,
+            Replication.Primary address,
+            long steadyMs) {
         LinkState state = replication.linkState();
         boolean up = state == LinkState.CONNECTED;
         boolean syncing = state == LinkState.TRANSFER || state == LinkState.LOADING;
@@ -64,19 +67,19 @@ public record ReplicationInfo(
         field(
                 text,
                 "master_last_io_seconds_ago",
-                up ? seconds(nowMs - replication.linkHeardMs()) : -1);
+                up ? seconds(steadyMs - replication.linkHeardMs()) : -1);
         field(text, "master_sync_in_progress", flag(syncing));
         field(text, "slave_read_repl_offset", replication.receivedOffset());
         field(text, "slave_repl_offset", replication.log().offset());
         if (syncing) {
-            writeTransfer(text, replication, nowMs);
+            writeTransfer(text, replication, steadyMs);
         }
         if (!up) {
             long sinceMs = replication.linkDownSinceMs();
             field(
                     text,
                     "master_link_down_since_seconds",
-                    sinceMs == Replication.NEVER_UP ? -1 : seconds(nowMs - sinceMs));
+                    sinceMs == Replication.NEVER_UP ? -1 : seconds(steadyMs - sinceMs));
         }
         // Sentinel never promotes a replica with priority 0.
         field(text, "slave_priority", replication.isDiverged() ? 0 : priority);
@@ -84,7 +87,7 @@ public record ReplicationInfo(
         field(text, "replica_announced", flag(announced));
     }
 
-    private static void writeTransfer(StringBuilder text, Replication replication, long nowMs) {
+    private static void writeTransfer(StringBuilder text, Replication replication, long steadyMs) {
         long total = Math.max(0, replication.transferTotalBytes());
         long read = replication.transferReceivedBytes();
         double percent = total == 0 ? 0 : 100.0 * read / total;
@@ -92,14 +95,17 @@ public record ReplicationInfo(
         field(text, "master_sync_read_bytes", read);
         field(text, "master_sync_left_bytes", total - read);
         field(text, "master_sync_perc", String.format(Locale.ROOT, "%.2f", percent));
-        field(text, "master_sync_last_io_seconds_ago", seconds(nowMs - replication.linkHeardMs()));
+        field(
+                text,
+                "master_sync_last_io_seconds_ago",
+                seconds(steadyMs - replication.linkHeardMs()));
     }
 
-    private void writeReplicas(StringBuilder text, Replication replication, long nowMs) {
+    private void writeReplicas(StringBuilder text, Replication replication, long steadyMs) {
         ReplicaAcks acks = replication.acks();
         field(text, "connected_slaves", acks.replicas().size());
         if (lagMaxSeconds > 0) {
-            field(text, "min_slaves_good_slaves", acks.countGood(lagMaxSeconds, nowMs));
+            field(text, "min_slaves_good_slaves", acks.countGood(lagMaxSeconds, steadyMs));
         }
         int index = 0;
         for (ReplicaProgress replica : acks.replicas()) {
@@ -115,7 +121,7 @@ public record ReplicationInfo(
                             + ",offset="
                             + replica.ackOffset()
                             + ",lag="
-                            + seconds(replica.lagMs(nowMs)));
+                            + seconds(replica.lagMs(steadyMs)));
         }
     }
 

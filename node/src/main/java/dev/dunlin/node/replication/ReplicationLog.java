@@ -518,9 +518,9 @@ public final class ReplicationLog implements AutoCloseable {
     }
 
     /// Applies the readers' limits over time; called at each tick.
-    public void enforceLimits(long nowMs) {
+    public void enforceLimits(long steadyMs) {
         for (LogReader reader : readers) {
-            if (!reader.overrun() && reader.overLimit(offset(), keptBytesWanted(), nowMs)) {
+            if (!reader.overrun() && reader.overLimit(offset(), keptBytesWanted(), steadyMs)) {
                 overrun(reader);
             }
         }

@@ -17,20 +17,20 @@ final class SyncBackoff {
     private long upSinceMs;
 
     /// A full sync has failed, or has become necessary because a command has failed.
-    void failed(long nowMs) {
+    void failed(long steadyMs) {
         failures++;
         delayMs = Math.clamp(2 * delayMs, DELAY_MS_MIN, DELAY_MS_MAX);
-        failedMs = nowMs;
+        failedMs = steadyMs;
     }
 
     /// The link has begun to carry the command stream.
-    void linkUp(long nowMs) {
-        upSinceMs = nowMs;
+    void linkUp(long steadyMs) {
+        upSinceMs = steadyMs;
     }
 
     /// The link still carries the command stream.
-    void linkStillUp(long nowMs) {
-        if (nowMs - upSinceMs >= DELAY_MS_MAX) {
+    void linkStillUp(long steadyMs) {
+        if (steadyMs - upSinceMs >= DELAY_MS_MAX) {
             reset();
         }
     }
@@ -47,7 +47,7 @@ final class SyncBackoff {
     }
 
     /// {@return milliseconds until the next attempt is allowed; 0 if it is allowed now}
-    long remainingMs(long nowMs) {
-        return failures == 0 ? 0 : Math.max(0, failedMs + delayMs - nowMs);
+    long remainingMs(long steadyMs) {
+        return failures == 0 ? 0 : Math.max(0, failedMs + delayMs - steadyMs);
     }
 }

@@ -248,12 +248,12 @@ final class ClusterOrders implements ClusterMember.Orders {
 
     @Override
     public void takingOver() {
-        reportUntil(loop.nowMs() + TAKING_OVER_MS_MAX);
+        reportUntil(loop.steadyMs() + TAKING_OVER_MS_MAX);
     }
 
     private void reportUntil(long deadlineMs) {
         ClusterMember seat = member;
-        if (seat == null || primary == null || loop.nowMs() >= deadlineMs) {
+        if (seat == null || primary == null || loop.steadyMs() >= deadlineMs) {
             return;
         }
         report();

@@ -181,7 +181,7 @@ public final class Node implements AutoCloseable, NodeServices {
         undo.add(this::endThreads);
         clustered = settings.get(Directives.CLUSTER_ENABLED);
         var random = new SecureRandom();
-        observation = new Observation(transport.label(), loop.nowMs(), random, heap);
+        observation = new Observation(transport.label(), loop.steadyMs(), random, heap);
         keyspace =
                 new Keyspace(
                         allocator(),
@@ -190,7 +190,7 @@ public final class Node implements AutoCloseable, NodeServices {
                         clustered ? KeySlot.COUNT : 1,
                         random.nextLong());
         undo.add(keyspace::close);
-        keyspace.access().time(loop.nowMs());
+        keyspace.access().time(loop.steadyMs());
         pubSub =
                 new PubSub(
                         loop::submit,
@@ -282,7 +282,7 @@ public final class Node implements AutoCloseable, NodeServices {
                         settings,
                         BufferShares.ofProcess().clientBytes(),
                         stats,
-                        loop::nowMs,
+                        loop::steadyMs,
                         heap);
         memoryLimit =
                 new MemoryLimit(
@@ -532,18 +532,18 @@ public final class Node implements AutoCloseable, NodeServices {
         var idleClients = new IdleClients(settings, clients, context.monitors());
         return new Duties()
                 .add("observation", this::observe)
-                .add("replication", () -> replication.tick(loop.nowMs()))
+                .add("replication", () -> replication.tick(loop.steadyMs()))
                 .add("snapshots", snapshots::tick)
                 .add("saving", persistence::tick)
                 .add("the append-only file", appendOnly::tick)
                 .add("reports to the cluster", clusterOrders::report)
                 .add("moves of keys", migrator::look)
                 .add("moves of slots", slotMoves::look)
-                .add("shutdown", () -> shutdown.check(loop.nowMs()))
+                .add("shutdown", () -> shutdown.check(loop.steadyMs()))
                 .add("held commands", this::retryHeld)
                 .add("blocked clients", () -> runner.checkBlocked(loop.unixMs()))
                 .add("slow readers", this::dropSlowReaders)
-                .add("idle clients", () -> idleClients.tick(loop.nowMs()))
+                .add("idle clients", () -> idleClients.tick(loop.steadyMs()))
                 .add("certificates and secrets", network::tick)
                 .add("eviction", memoryLimit::tick)
                 .add("defragmentation", defragmentation::tick)
@@ -553,16 +553,18 @@ public final class Node implements AutoCloseable, NodeServices {
     }
 
     private void observe() {
-        keyspace.access().time(loop.nowMs());
+        keyspace.access().time(loop.steadyMs());
         observation.sample(
-                loop.nowMs(),
+                loop.steadyMs(),
                 stats.commandsProcessed,
                 stats.bytesReceived,
                 stats.bytesSent,
                 keyspace.usedBytes() + replication.log().memoryBytes());
         observation.sampleReplication(
-                loop.nowMs(), replication.stats().bytesReceived(), replication.stats().bytesSent());
-        observation.loop().sample(loop.nowMs(), loop.turns(), ProcessStats.threadBusyNs());
+                loop.steadyMs(),
+                replication.stats().bytesReceived(),
+                replication.stats().bytesSent());
+        observation.loop().sample(loop.steadyMs(), loop.turns(), ProcessStats.threadBusyNs());
     }
 
     private void reportHealth() {
@@ -587,7 +589,7 @@ public final class Node implements AutoCloseable, NodeServices {
     /// Tries held commands and replies again, because something changed that they may be waiting for.
     private void retryHeld() {
         if (guards.mayServe() || !guards.mayRecover()) {
-            stats.leaseWaits.end(loop.nowMs());
+            stats.leaseWaits.end(loop.steadyMs());
         }
         replies.retry();
         held.retry();
@@ -617,8 +619,8 @@ public final class Node implements AutoCloseable, NodeServices {
     }
 
     @Override
-    public long clockMs() {
-        return loop.nowMs();
+    public long steadyMs() {
+        return loop.steadyMs();
     }
 
     @Override
@@ -758,13 +760,13 @@ public final class Node implements AutoCloseable, NodeServices {
 
     private boolean mayChangeByItself() {
         return !replication.isReplica()
-                && !guards.isPaused(loop.nowMs())
+                && !guards.isPaused(loop.steadyMs())
                 && !loadProgress.isLoading();
     }
 
     private boolean mayEvict() {
         return !isLoading()
-                && !guards.isPaused(loop.nowMs())
+                && !guards.isPaused(loop.steadyMs())
                 && !(replication.isReplica() && settings.get(Directives.REPLICA_IGNORE_MAX_MEMORY));
     }
 
@@ -810,7 +812,7 @@ public final class Node implements AutoCloseable, NodeServices {
 
     @Override
     public void pauseClients(long untilMs, boolean onlyWrites) {
-        guards.pauseClients(untilMs, onlyWrites, loop.nowMs());
+        guards.pauseClients(untilMs, onlyWrites, loop.steadyMs());
     }
 
     @Override
@@ -909,7 +911,7 @@ public final class Node implements AutoCloseable, NodeServices {
                             .enoughForWrite(
                                     hotSettings.replicasToWriteMin(),
                                     hotSettings.replicasLagMaxSeconds(),
-                                    loop.nowMs());
+                                    loop.steadyMs());
         }
 
         @Override
@@ -993,7 +995,10 @@ public final class Node implements AutoCloseable, NodeServices {
             if (state == LinkState.CONNECTED) {
                 var primary =
                         new Client(
-                                clients.nextId(), new PrimaryLink(replication), loop.nowMs(), true);
+                                clients.nextId(),
+                                new PrimaryLink(replication),
+                                loop.steadyMs(),
+                                true);
 
                 dataSet.primary(primary);
             }

@@ -67,8 +67,8 @@ final class NodeGuards implements Guards, ServingGate {
     }
 
     /// Pauses as CLIENT PAUSE does; a longer pause wins over a shorter one, and ALL over WRITE.
-    void pauseClients(long untilMs, boolean onlyWrites, long nowMs) {
-        boolean running = pausedUntilMs > nowMs;
+    void pauseClients(long untilMs, boolean onlyWrites, long steadyMs) {
+        boolean running = pausedUntilMs > steadyMs;
         onlyWritesPaused = onlyWrites && (!running || onlyWritesPaused);
         pausedUntilMs = running ? Math.max(pausedUntilMs, untilMs) : untilMs;
     }
@@ -99,9 +99,9 @@ final class NodeGuards implements Guards, ServingGate {
     }
 
     /// {@return whether nothing may change the data now, not even expiry}
-    boolean isPaused(long nowMs) {
-        return pausedUntilMs > nowMs
-                || writesPausedUntilMs > nowMs
+    boolean isPaused(long steadyMs) {
+        return pausedUntilMs > steadyMs
+                || writesPausedUntilMs > steadyMs
                 || pausedForShutdown
                 || pausedForRecovery;
     }
@@ -134,14 +134,14 @@ final class NodeGuards implements Guards, ServingGate {
         if (client.fromPrimary() || client.replica()) {
             return false;
         }
-        long nowMs = ctx.clockMs();
-        if (pausedUntilMs > nowMs
-                || writesPausedUntilMs > nowMs
+        long steadyMs = ctx.steadyMs();
+        if (pausedUntilMs > steadyMs
+                || writesPausedUntilMs > steadyMs
                 || pausedForRecovery
                 || (pausedForShutdown && isPrimary())) {
             // In Redis even CLIENT UNPAUSE has to wait until the pause is over, so
             // a pause cannot be ended early.
-            boolean all = pausedUntilMs > nowMs && !onlyWritesPaused;
+            boolean all = pausedUntilMs > steadyMs && !onlyWritesPaused;
             if ((all ? !command.name().equals(UNPAUSE) : routing.mayWrite(client, command))
                     && !isForAnotherNode(ctx, client, command, args)) {
                 return true;
@@ -166,7 +166,7 @@ final class NodeGuards implements Guards, ServingGate {
                 || !seat.view().health().ok()) {
             return false;
         }
-        ctx.services().stats().leaseWaits.begin(nowMs);
+        ctx.services().stats().leaseWaits.begin(steadyMs);
         return true;
     }
 
@@ -204,7 +204,7 @@ final class NodeGuards implements Guards, ServingGate {
                     return RespError.OOM;
                 }
                 if (redirect.prefix().equals(MOVED)) {
-                    redirectedMs = ctx.clockMs();
+                    redirectedMs = ctx.steadyMs();
                 }
                 return redirect;
             }

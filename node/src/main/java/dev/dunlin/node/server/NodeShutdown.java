@@ -136,21 +136,21 @@ final class NodeShutdown implements Shutdown {
     }
 
     @Override
-    public void begin(Client client, Manner wanted, long nowMs) {
+    public void begin(Client client, Manner wanted, long steadyMs) {
         waiting.add(client);
-        begin(wanted, nowMs);
+        begin(wanted, steadyMs);
     }
 
     @Override
     public void beginAfterScript(Client client, Manner wanted) {
         waiting.add(client);
         pendingCommand = wanted;
-        pendingCommandMs = loop.nowMs();
+        pendingCommandMs = loop.steadyMs();
         // Not now: the script may be part of a transaction, which is half in the log.
         loop.submit(() -> {
             loop.turn();
             pendingCommand = null;
-            begin(wanted, loop.nowMs());
+            begin(wanted, loop.steadyMs());
         });
     }
 
@@ -162,7 +162,7 @@ final class NodeShutdown implements Shutdown {
             pendingSignal.set(null);
             retry.cancel();
             signalOptions = options;
-            begin(Manner.of(settings.get(options)), loop.nowMs());
+            begin(Manner.of(settings.get(options)), loop.steadyMs());
         });
     }
 
@@ -221,33 +221,33 @@ final class NodeShutdown implements Shutdown {
     }
 
     @Override
-    public long leftMs(long nowMs) {
-        return Math.max(0, deadlineMs - nowMs);
+    public long leftMs(long steadyMs) {
+        return Math.max(0, deadlineMs - steadyMs);
     }
 
-    private void begin(Manner wanted, long nowMs) {
+    private void begin(Manner wanted, long steadyMs) {
         if (state == State.SERVING) {
             manner = wanted;
-            deadlineMs = nowMs + settings.get(Directives.SHUTDOWN_TIMEOUT) * 1000L;
+            deadlineMs = steadyMs + settings.get(Directives.SHUTDOWN_TIMEOUT) * 1000L;
             boolean considerate =
                     !wanted.now()
                             && (wanted.failover()
                                     || settings.get(Directives.AUTO_FAILOVER_ON_SHUTDOWN));
-            leaveMsMin = nowMs;
-            leaveMsMax = considerate ? deadlineMs : nowMs;
+            leaveMsMin = steadyMs;
+            leaveMsMax = considerate ? deadlineMs : steadyMs;
             LOG.info("shutting down offset={} manner={}", replication.log().offset(), wanted);
-            if (considerate && !persistence.isLoading() && handOver.begin(nowMs, deadlineMs)) {
+            if (considerate && !persistence.isLoading() && handOver.begin(steadyMs, deadlineMs)) {
                 state = State.HANDING_OVER;
             } else {
                 stopWrites();
             }
         }
         if (wanted.now()) {
-            deadlineMs = nowMs;
-            leaveMsMin = nowMs;
-            leaveMsMax = nowMs;
+            deadlineMs = steadyMs;
+            leaveMsMin = steadyMs;
+            leaveMsMax = steadyMs;
         }
-        check(nowMs);
+        check(steadyMs);
     }
 
     private void stopWrites() {
@@ -263,49 +263,49 @@ final class NodeShutdown implements Shutdown {
     }
 
     /// Enters the next state if it is time to. Also called on every tick.
-    void check(long nowMs) {
-        checkedMs = nowMs;
+    void check(long steadyMs) {
+        checkedMs = steadyMs;
         if (state == State.HANDING_OVER) {
-            checkHandOver(nowMs);
+            checkHandOver(steadyMs);
         }
-        if (state == State.WAITING && !isAwaited(nowMs)) {
+        if (state == State.WAITING && !isAwaited(steadyMs)) {
             save();
         }
-        if (state == State.LEAVING && mayLeave(nowMs)) {
+        if (state == State.LEAVING && mayLeave(steadyMs)) {
             state = State.ENDED;
             end.run();
         }
     }
 
-    private boolean mayLeave(long nowMs) {
-        return nowMs >= leaveMsMax
-                || (nowMs >= leaveMsMin && nowMs - guards.redirectedMs() >= REDIRECTING_MS);
+    private boolean mayLeave(long steadyMs) {
+        return steadyMs >= leaveMsMax
+                || (steadyMs >= leaveMsMin && steadyMs - guards.redirectedMs() >= REDIRECTING_MS);
     }
 
-    private void checkHandOver(long nowMs) {
-        if (nowMs >= deadlineMs) {
+    private void checkHandOver(long steadyMs) {
+        if (steadyMs >= deadlineMs) {
             handOver.cancel();
         }
-        SlotHandOver.End handedOver = handOver.check(nowMs);
+        SlotHandOver.End handedOver = handOver.check(steadyMs);
         if (handedOver == SlotHandOver.End.UNDER_WAY) {
             return;
         }
         stopWrites();
         if (handedOver == SlotHandOver.End.HANDED_OVER) {
-            leaveMsMin = nowMs + REDIRECTING_MS;
+            leaveMsMin = steadyMs + REDIRECTING_MS;
             // Replicas that still follow this node are about to follow the new
             // primary, so do not wait for them.
-            deadlineMs = nowMs;
+            deadlineMs = steadyMs;
         }
     }
 
     /// {@return whether to wait for replicas that lack a part of the log}
-    private boolean isAwaited(long nowMs) {
+    private boolean isAwaited(long steadyMs) {
         int behind = 0;
         for (ReplicaProgress replica : replication.acks().replicas()) {
             behind += replica.sendsAcks() && replica.ackOffset() < targetOffset ? 1 : 0;
         }
-        if (behind > 0 && nowMs < deadlineMs) {
+        if (behind > 0 && steadyMs < deadlineMs) {
             return true;
         }
         if (behind > 0) {
@@ -356,7 +356,7 @@ final class NodeShutdown implements Shutdown {
     private void saved(boolean saved) {
         if (saved || manner.force()) {
             state = State.LEAVING;
-            check(loop.nowMs());
+            check(loop.steadyMs());
             return;
         }
         LOG.error("Error trying to save the DB, can't exit.");

@@ -126,8 +126,8 @@ final class ReplicatedDataSet implements ReplicationHost {
     }
 
     @Override
-    public long nowMs() {
-        return loop.nowMs();
+    public long steadyMs() {
+        return loop.steadyMs();
     }
 
     @Override
@@ -217,7 +217,7 @@ final class ReplicatedDataSet implements ReplicationHost {
             return null;
         }
         Command failed = primary.lastCommand();
-        errors.report(failure, failed, loop.nowMs());
+        errors.report(failure, failed, loop.steadyMs());
         return failed == null ? failure.toString() : failed.name() + ": " + failure;
     }
 
@@ -292,7 +292,7 @@ final class ReplicatedDataSet implements ReplicationHost {
         keyspace.clear();
         keyspace.libraries().clear();
         LOG.info("loading data set of the primary file={}", rdb);
-        long startMs = loop.nowMs();
+        long startMs = loop.steadyMs();
         var loader = new KeyspaceLoader(keyspace, values);
         load =
                 DataSetLoad.start(
@@ -311,7 +311,7 @@ final class ReplicatedDataSet implements ReplicationHost {
                                         LOG.info(
                                                 "data set loaded keys={} ms={}",
                                                 loader.keys(),
-                                                loop.nowMs() - startMs);
+                                                loop.steadyMs() - startMs);
                                 case LoadResult.Failed(String reason) -> {
                                     keyspace.clear();
                                     LOG.error("data set not loaded reason=\"{}\"", reason);

@@ -48,7 +48,7 @@ public final class CheckRdb {
     private static final int DATABASES_MAX = Integer.MAX_VALUE;
 
     private final PrintStream out;
-    private final long nowMs;
+    private final long unixMs;
     private final Map<RdbType, Long> keysByType = new EnumMap<>(RdbType.class);
     private long keys;
     private long expires;
@@ -56,9 +56,9 @@ public final class CheckRdb {
     private long functions;
     private long moduleKeys;
 
-    private CheckRdb(PrintStream out, long nowMs) {
+    private CheckRdb(PrintStream out, long unixMs) {
         this.out = out;
-        this.nowMs = nowMs;
+        this.unixMs = unixMs;
     }
 
     /// Runs the tool.
@@ -167,7 +167,7 @@ public final class CheckRdb {
         keysByType.merge(entry.value().type(), 1L, Long::sum);
         if (entry.expireAtMs() != RdbRecord.Entry.NEVER) {
             expires++;
-            expired += entry.expireAtMs() < nowMs ? 1 : 0;
+            expired += entry.expireAtMs() < unixMs ? 1 : 0;
         }
     }
 

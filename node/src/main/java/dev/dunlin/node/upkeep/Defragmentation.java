@@ -86,7 +86,7 @@ public final class Defragmentation {
         if (state == State.MOVE && percent == 0) {
             defragmenter.end();
         }
-        if (state == State.WATCH && percent > 0 && loop.nowMs() >= notBeforeMs) {
+        if (state == State.WATCH && percent > 0 && loop.steadyMs() >= notBeforeMs) {
             begin();
         }
     }
@@ -162,7 +162,7 @@ public final class Defragmentation {
         stats.defragSinceNs = 0;
         boolean futile = defragmenter.leftBytes() > leavingBytes / 2;
         pauseMs = futile ? Math.min(PAUSE_MS_MAX, pauseMs * 2) : PAUSE_MS_MIN;
-        notBeforeMs = loop.nowMs() + pauseMs;
+        notBeforeMs = loop.steadyMs() + pauseMs;
         asked = false;
         LOG.debug(
                 "defragmented used={} resident={} resident_before={} emptied={} not_emptied={} ms={}",

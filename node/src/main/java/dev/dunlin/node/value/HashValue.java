@@ -113,9 +113,9 @@ public final class HashValue extends OpenValue<HashValue> {
 
     /// Hides the fields that have expired, until the next hash is opened.
     ///
-    /// @param nowMs Unix time
-    public HashValue seenAt(long nowMs) {
-        seenAtMs = nowMs;
+    /// @param unixMs Unix time
+    public HashValue seenAt(long unixMs) {
+        seenAtMs = unixMs;
         return this;
     }
 
@@ -434,21 +434,21 @@ public final class HashValue extends OpenValue<HashValue> {
     ///
     /// @param gone receives the name of each removed field
     /// @return how many were removed
-    public int removeExpired(long nowMs, int fieldsMax, Consumer<byte[]> gone) {
-        if (!isTimed() || TimedHash.dueMs(allocator.address(ref)) >= nowMs) {
+    public int removeExpired(long unixMs, int fieldsMax, Consumer<byte[]> gone) {
+        if (!isTimed() || TimedHash.dueMs(allocator.address(ref)) >= unixMs) {
             return 0;
         }
         database.beforeChange(ref);
         int before = count();
         if (isPacked()) {
-            removePackedExpired(nowMs, gone);
+            removePackedExpired(unixMs, gone);
         } else {
             int root = root();
             int heap = heap();
             long copiedBytes = 0;
             for (int i = 0; i < fieldsMax && copiedBytes < HeapBudget.UNCHECKED_BYTES; i++) {
                 int pair = times.first(heap);
-                if (pair == Allocator.NULL || timeOf(pair) >= nowMs) {
+                if (pair == Allocator.NULL || timeOf(pair) >= unixMs) {
                     break;
                 }
                 showEntry(pair);
@@ -461,7 +461,7 @@ public final class HashValue extends OpenValue<HashValue> {
         return before - count();
     }
 
-    private void removePackedExpired(long nowMs, Consumer<byte[]> gone) {
+    private void removePackedExpired(long unixMs, Consumer<byte[]> gone) {
         long pack = pack();
         var step = new int[1];
         var kept = new boolean[1];
@@ -470,7 +470,7 @@ public final class HashValue extends OpenValue<HashValue> {
                 at -> {
                     if (step[0]++ % FieldTimes.GROUP == 0) {
                         showPair(pack, at, true);
-                        kept[0] = timeMs == NO_TIME || timeMs >= nowMs;
+                        kept[0] = timeMs == NO_TIME || timeMs >= unixMs;
                         if (!kept[0]) {
                             gone.accept(shownField());
                         }

@@ -129,7 +129,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     }
 
     @Override
-    public long clockMs() {
+    public long steadyMs() {
         return nowMs;
     }
 

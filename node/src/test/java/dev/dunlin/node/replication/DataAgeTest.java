@@ -59,7 +59,7 @@ class DataAgeTest {
             }
             primary.accept().close();
 
-            assertThat(sinceMs).isPositive().isLessThanOrEqualTo(node.nowMs());
+            assertThat(sinceMs).isPositive().isLessThanOrEqualTo(node.steadyMs());
             assertThat(node.on(() -> node.replication().linkDownSinceMs())).isEqualTo(sinceMs);
             assertThat(node.on(() -> node.replication().dataOffset())).isEqualTo(100);
         }

@@ -79,7 +79,7 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
                         loop,
                         NioSocketChannel::new,
                         new Random(System.nanoTime()));
-        loop.scheduleAtFixedRate(() -> replication.tick(nowMs()), 0, 20, TimeUnit.MILLISECONDS)
+        loop.scheduleAtFixedRate(() -> replication.tick(steadyMs()), 0, 20, TimeUnit.MILLISECONDS)
                 .addListener(ended -> {
                     if (!ended.isCancelled()) {
                         throw new IllegalStateException("tick failed", ended.cause());
@@ -241,7 +241,7 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
     // ---- ReplicationHost ----
 
     @Override
-    public long nowMs() {
+    public long steadyMs() {
         return System.nanoTime() / 1_000_000;
     }
 

@@ -46,7 +46,7 @@ class PrimaryFeedInteropTest {
             var wait =
                     replication.waitForAcks(
                             acks -> acks.countAcked(offset) >= replicas,
-                            node.nowMs() + timeoutMs,
+                            node.steadyMs() + timeoutMs,
                             () -> answer.set(replication.acks().countAcked(offset)));
             assertThat(wait.isPresent()).isEqualTo(answer.get() < 0);
         });

@@ -28,7 +28,7 @@ class ReplicationInfoTest {
 
     private static String info(FakeNode node, ReplicationInfo section) throws Exception {
         StringBuilder text = new StringBuilder();
-        node.run(replication -> section.write(text, replication, node.nowMs()));
+        node.run(replication -> section.write(text, replication, node.steadyMs()));
         return text.toString();
     }
 

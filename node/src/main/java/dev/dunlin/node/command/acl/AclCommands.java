@@ -172,7 +172,7 @@ public final class AclCommands {
                         .log()
                         .newest(args.count() == 2 ? LOG_ENTRIES : Math.max(0, args.longAt(2)));
         reply.array(entries.size());
-        entries.forEach(entry -> AclReplies.denial(reply, entry, ctx.clockMs()));
+        entries.forEach(entry -> AclReplies.denial(reply, entry, ctx.steadyMs()));
     }
 
     private static void load(CommandContext ctx, Args args, ReplyWriter reply) {

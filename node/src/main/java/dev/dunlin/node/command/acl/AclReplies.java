@@ -33,7 +33,7 @@ final class AclReplies {
         }
     }
 
-    static void denial(ReplyWriter reply, DenialLog.Entry entry, long nowMs) {
+    static void denial(ReplyWriter reply, DenialLog.Entry entry, long steadyMs) {
         DenialLog.Event event = entry.event();
         reply.map(10);
         field(reply, "count", entry.count());
@@ -42,7 +42,7 @@ final class AclReplies {
         field(reply, "object", event.object());
         field(reply, "username", event.user());
         reply.bulk("age-seconds");
-        reply.number((nowMs - entry.updatedMs()) / 1000.0);
+        reply.number((steadyMs - entry.updatedMs()) / 1000.0);
         field(reply, "client-info", entry.client());
         field(reply, "entry-id", entry.id());
         field(reply, "timestamp-created", entry.createdUnixMs());

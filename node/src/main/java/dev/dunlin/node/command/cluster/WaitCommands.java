@@ -167,9 +167,9 @@ public final class WaitCommands {
             return;
         }
         long deadlineMs =
-                timeoutMs == 0 || timeoutMs > Long.MAX_VALUE - ctx.clockMs()
+                timeoutMs == 0 || timeoutMs > Long.MAX_VALUE - ctx.steadyMs()
                         ? AckWaits.NEVER
-                        : ctx.clockMs() + timeoutMs;
+                        : ctx.steadyMs() + timeoutMs;
         Client client = ctx.client();
         Optional<AckWaits.Wait> wait =
                 replication.waitForAcks(

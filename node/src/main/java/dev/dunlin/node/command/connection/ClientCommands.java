@@ -179,10 +179,10 @@ public final class ClientCommands {
         if (timeoutMs < 0) {
             throw new CommandException(NEGATIVE_TIMEOUT);
         }
-        if (timeoutMs > Long.MAX_VALUE - ctx.clockMs()) {
+        if (timeoutMs > Long.MAX_VALUE - ctx.steadyMs()) {
             throw new CommandException(TIMEOUT_OUT_OF_RANGE);
         }
-        ctx.services().pauseClients(ctx.clockMs() + timeoutMs, onlyWrites);
+        ctx.services().pauseClients(ctx.steadyMs() + timeoutMs, onlyWrites);
         reply.ok();
     }
 

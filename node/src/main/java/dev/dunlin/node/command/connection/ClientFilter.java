@@ -161,11 +161,11 @@ final class ClientFilter {
             }
             case "maxage" -> {
                 long seconds = seconds(argument, name);
-                yield client -> (ctx.clockMs() - client.createdAtMs()) / 1000 >= seconds;
+                yield client -> (ctx.steadyMs() - client.createdAtMs()) / 1000 >= seconds;
             }
             default -> {
                 long seconds = seconds(argument, name);
-                yield client -> (ctx.clockMs() - client.lastCommandAtMs()) / 1000 >= seconds;
+                yield client -> (ctx.steadyMs() - client.lastCommandAtMs()) / 1000 >= seconds;
             }
         };
     }

@@ -25,7 +25,7 @@ public final class ClientListCommand {
         long bytes = 0;
         for (Client client : ClientFilter.parse(ctx, args, true).selected()) {
             var line = new StringBuilder();
-            ClientLine.append(line, client, ctx.clockMs());
+            ClientLine.append(line, client, ctx.steadyMs());
             lines.add(room.keep(line.toString().getBytes(UTF_8)));
             bytes += lines.getLast().length;
         }
@@ -37,7 +37,7 @@ public final class ClientListCommand {
 
     static void info(CommandContext ctx, Args args, ReplyWriter reply) {
         var text = new StringBuilder();
-        ClientLine.append(text, ctx.client(), ctx.clockMs());
+        ClientLine.append(text, ctx.client(), ctx.steadyMs());
         reply.verbatim("txt", text.toString().getBytes(UTF_8));
     }
 }

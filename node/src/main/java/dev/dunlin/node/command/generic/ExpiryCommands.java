@@ -50,11 +50,11 @@ public final class ExpiryCommands {
     private ExpiryCommands() {}
 
     private static void expire(CommandContext ctx, Args args, ReplyWriter reply) {
-        expire(ctx, args, ctx.nowMs(), true, "expire", reply);
+        expire(ctx, args, ctx.unixMs(), true, "expire", reply);
     }
 
     private static void pexpire(CommandContext ctx, Args args, ReplyWriter reply) {
-        expire(ctx, args, ctx.nowMs(), false, "pexpire", reply);
+        expire(ctx, args, ctx.unixMs(), false, "pexpire", reply);
     }
 
     private static void expireat(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -101,7 +101,7 @@ public final class ExpiryCommands {
 
     /// Sets a key's expiry time, or deletes the key if that time has passed. The caller logs the first, this method the second.
     private static void expireAt(CommandContext ctx, Args args, int ref, long expireAtMs) {
-        if (expireAtMs <= ctx.nowMs() && ctx.services().mayExpire()) {
+        if (expireAtMs <= ctx.unixMs() && ctx.services().mayExpire()) {
             ctx.event("del");
             ctx.delete(args, 1, ref);
             if (ctx.effects().listening()) {
@@ -171,7 +171,7 @@ public final class ExpiryCommands {
 
     private static long remainingMs(CommandContext ctx, Args args) {
         long ms = expireAtMs(ctx, args);
-        return ms < 0 ? ms : Math.max(0, ms - ctx.nowMs());
+        return ms < 0 ? ms : Math.max(0, ms - ctx.unixMs());
     }
 
     private static void expiretime(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -57,7 +57,7 @@ public final class MigrationCommands {
             reply.nil();
             return;
         }
-        ByteBuf payload = EntryDump.of(ctx, ref, ctx.nowMs());
+        ByteBuf payload = EntryDump.of(ctx, ref, ctx.unixMs());
         try {
             reply.bulk(payload.memoryAddress() + payload.readerIndex(), payload.readableBytes());
         } finally {
@@ -99,7 +99,7 @@ public final class MigrationCommands {
         if (ttlMs < 0) {
             throw new CommandException(INVALID_TTL);
         }
-        long expireAtMs = ttlMs == 0 ? Database.NO_EXPIRY : absolute ? ttlMs : ctx.nowMs() + ttlMs;
+        long expireAtMs = ttlMs == 0 ? Database.NO_EXPIRY : absolute ? ttlMs : ctx.unixMs() + ttlMs;
         Restoration work =
                 ctx.client().unfinished() instanceof Restoration begun
                         ? begun
@@ -141,7 +141,7 @@ public final class MigrationCommands {
             CommandContext ctx, Args args, Restoration work, int old, boolean replace) {
         boolean past =
                 work.expireAtMs() != Database.NO_EXPIRY
-                        && work.expireAtMs() < ctx.nowMs()
+                        && work.expireAtMs() < ctx.unixMs()
                         && ctx.services().mayExpire();
         if (!past && ctx.effects().listening()) {
             work.log(args, replace);

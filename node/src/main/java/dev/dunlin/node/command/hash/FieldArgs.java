@@ -73,7 +73,7 @@ record FieldArgs(int first, int count) {
     static long time(CommandContext ctx, Args args, int unit, String command) {
         boolean seconds = args.is(unit, "ex") || args.is(unit, "exat");
         boolean relative = args.is(unit, "ex") || args.is(unit, "px");
-        return time(args, unit + 1, seconds, relative ? ctx.nowMs() : 0, command);
+        return time(args, unit + 1, seconds, relative ? ctx.unixMs() : 0, command);
     }
 
     /// {@return `command key words... FIELDS n fields...`}

@@ -39,7 +39,7 @@ final class FieldChanges {
     ///
     /// @return whether it was deleted
     boolean expire(int field, long atMs) {
-        if (atMs <= ctx.nowMs() && ctx.services().mayExpire()) {
+        if (atMs <= ctx.unixMs() && ctx.services().mayExpire()) {
             delete(field);
             return true;
         }

@@ -82,11 +82,11 @@ public final class HashExpiryCommands {
     }
 
     private static void hexpire(CommandContext ctx, Args args, ReplyWriter reply) {
-        expire(ctx, args, ctx.nowMs(), true, "hexpire", reply);
+        expire(ctx, args, ctx.unixMs(), true, "hexpire", reply);
     }
 
     private static void hpexpire(CommandContext ctx, Args args, ReplyWriter reply) {
-        expire(ctx, args, ctx.nowMs(), false, "hpexpire", reply);
+        expire(ctx, args, ctx.unixMs(), false, "hpexpire", reply);
     }
 
     private static void hexpireat(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -156,13 +156,13 @@ public final class HashExpiryCommands {
     }
 
     private static void httl(CommandContext ctx, Args args, ReplyWriter reply) {
-        long nowMs = ctx.nowMs();
-        times(ctx, args, ms -> (ms - nowMs + 999) / 1000, reply);
+        long unixMs = ctx.unixMs();
+        times(ctx, args, ms -> (ms - unixMs + 999) / 1000, reply);
     }
 
     private static void hpttl(CommandContext ctx, Args args, ReplyWriter reply) {
-        long nowMs = ctx.nowMs();
-        times(ctx, args, ms -> ms - nowMs, reply);
+        long unixMs = ctx.unixMs();
+        times(ctx, args, ms -> ms - unixMs, reply);
     }
 
     private static void hexpiretime(CommandContext ctx, Args args, ReplyWriter reply) {

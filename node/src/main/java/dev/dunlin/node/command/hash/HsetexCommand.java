@@ -110,7 +110,7 @@ final class HsetexCommand {
             reply.integer(0);
             return;
         }
-        if (request.timed && request.atMs <= ctx.nowMs() && ctx.services().mayExpire()) {
+        if (request.timed && request.atMs <= ctx.unixMs() && ctx.services().mayExpire()) {
             if (there != null) {
                 var changes = new FieldChanges(ctx, args, there);
                 for (int i = request.first; i < args.count(); i += 2) {

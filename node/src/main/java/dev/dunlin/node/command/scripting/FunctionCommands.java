@@ -93,7 +93,7 @@ final class FunctionCommands {
 
     private Handler call(boolean readOnly) {
         return guarded((ctx, args, reply) -> {
-            ctx.monitors().showScript(ctx.client(), args, ctx.nowMs());
+            ctx.monitors().showScript(ctx.client(), args, ctx.unixMs());
             Function function = registry(ctx).find(args.text(1));
             if (function == null) {
                 throw new CommandException(NOT_FOUND);

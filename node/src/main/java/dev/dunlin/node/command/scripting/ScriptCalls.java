@@ -168,7 +168,7 @@ final class ScriptCalls {
 
     private @Nullable Object call(Command command) {
         CommandRunner runner = ctx.runner();
-        client.commandStarted(command, ctx.clockMs());
+        client.commandStarted(command, ctx.steadyMs());
         reply.resp3(client.resp3());
         long mark = reply.mark();
         boolean dropped;

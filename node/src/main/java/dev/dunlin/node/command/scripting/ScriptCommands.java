@@ -94,7 +94,7 @@ public final class ScriptCommands {
 
     private Handler eval(boolean bySha1, boolean readOnly) {
         return guarded((ctx, args, reply) -> {
-            ctx.monitors().showScript(ctx.client(), args, ctx.nowMs());
+            ctx.monitors().showScript(ctx.client(), args, ctx.unixMs());
             int firstArgument = 3 + keyCount(args);
             LuaState environment = state(ctx);
             Script script = bySha1 ? require(args, 1) : add(ctx, args, 1, false);

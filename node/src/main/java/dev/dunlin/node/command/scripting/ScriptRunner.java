@@ -95,7 +95,7 @@ final class ScriptRunner {
         client.tracker(caller.tracker());
         client.fromPrimary(caller.fromPrimary());
         client.resp3(false);
-        long nowMs = ctx.nowMs();
+        long unixMs = ctx.unixMs();
         try {
             watch(
                     state,
@@ -103,7 +103,7 @@ final class ScriptRunner {
                     () -> {
                         ctx.runner()
                                 .runTogether(() -> {
-                                    ctx.enter(client, nowMs);
+                                    ctx.enter(client, unixMs);
                                     calls.begin(run, state);
                                     Object result = LuaFunction.first(code.callAll(arguments));
                                     new LuaReplies(
@@ -122,7 +122,7 @@ final class ScriptRunner {
             throw new CommandException(reply(run, e), counted);
         } finally {
             calls.end();
-            ctx.enter(caller, nowMs);
+            ctx.enter(caller, unixMs);
             // The commands that have run were logged, so the script itself is not.
             ctx.effects().none();
         }

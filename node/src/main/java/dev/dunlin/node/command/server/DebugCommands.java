@@ -187,7 +187,7 @@ public final class DebugCommands {
             throw new CommandException(RespError.NO_SUCH_KEY);
         }
         long entry = ctx.entry(ref);
-        ByteBuf payload = EntryDump.of(ctx, ref, ctx.nowMs());
+        ByteBuf payload = EntryDump.of(ctx, ref, ctx.unixMs());
         int serialized = payload.readableBytes() - DUMP_EXTRA_BYTES;
         payload.release();
         reply.simple(

@@ -57,7 +57,7 @@ public final class LatencyCommands {
                         monitor(ctx),
                         settings.get(Directives.LATENCY_MONITOR_THRESHOLD),
                         settings.get(Directives.SLOWLOG_SLOWER_THAN),
-                        ctx.nowMs() / 1000);
+                        ctx.unixMs() / 1000);
         reply.verbatim("txt", report.getBytes(UTF_8));
     }
 
@@ -72,7 +72,7 @@ public final class LatencyCommands {
                                     + "'"));
         }
         reply.verbatim(
-                "txt", LatencySparkline.text(name, event, ctx.nowMs() / 1000).getBytes(UTF_8));
+                "txt", LatencySparkline.text(name, event, ctx.unixMs() / 1000).getBytes(UTF_8));
     }
 
     private static void histogram(CommandContext ctx, Args args, ReplyWriter reply) {

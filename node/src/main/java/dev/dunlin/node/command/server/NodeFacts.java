@@ -71,8 +71,8 @@ public final class NodeFacts implements InfoFacts {
                 Supervisor.isSystemd(settings),
                 observation.runId(),
                 settings.get(Directives.PORT),
-                ctx.nowMs(),
-                ctx.nowMs() - (ctx.clockMs() - observation.startMs()),
+                ctx.unixMs(),
+                ctx.unixMs() - (ctx.steadyMs() - observation.startMs()),
                 HZ,
                 (Integer) settings.get(setting("hz")),
                 ctx.keyspace().access().clock(),
@@ -81,7 +81,9 @@ public final class NodeFacts implements InfoFacts {
                 settings.get(Directives.BIND),
                 settings.get(NetworkDirectives.TLS_PORT),
                 settings.get(NetworkDirectives.UNIX_SOCKET),
-                services.shutdown().isUnderWay() ? services.shutdown().leftMs(ctx.clockMs()) : null,
+                services.shutdown().isUnderWay()
+                        ? services.shutdown().leftMs(ctx.steadyMs())
+                        : null,
                 settings.get(Directives.AVAILABILITY_ZONE));
     }
 
@@ -181,12 +183,12 @@ public final class NodeFacts implements InfoFacts {
 
     @Override
     public InfoFacts.Persistence persistence() {
-        return services.persistence().facts(ctx.nowMs());
+        return services.persistence().facts(ctx.unixMs());
     }
 
     @Override
     public InfoFacts.Aof appendOnly() {
-        return services.appendOnly().facts(ctx.clockMs());
+        return services.appendOnly().facts(ctx.steadyMs());
     }
 
     @Override
@@ -255,14 +257,14 @@ public final class NodeFacts implements InfoFacts {
     }
 
     private static Defrag defrag(KeyspaceStats stats) {
-        long nowMs = millisSince(stats.defragSinceNs);
+        long currentMs = millisSince(stats.defragSinceNs);
         return new Defrag(
                 stats.defragHits,
                 stats.defragMisses,
                 stats.defragKeyHits,
                 stats.defragKeyMisses,
-                stats.defragNs / NANOS_PER_MILLI + nowMs,
-                nowMs);
+                stats.defragNs / NANOS_PER_MILLI + currentMs,
+                currentMs);
     }
 
     private static long millisSince(long startNs) {
@@ -280,7 +282,7 @@ public final class NodeFacts implements InfoFacts {
                         settings.get(Directives.MIN_REPLICAS_TO_WRITE) == 0
                                 ? 0
                                 : settings.get(Directives.MIN_REPLICAS_MAX_LAG))
-                .write(text, services.replication(), ctx.clockMs());
+                .write(text, services.replication(), ctx.steadyMs());
         ReplicationInfo.writeSyncStatus(text, services.replication());
         return text.toString();
     }
@@ -324,7 +326,7 @@ public final class NodeFacts implements InfoFacts {
     public @Nullable Membership membership() {
         LeaseWaits waits = services.stats().leaseWaits;
         return services.clusterEnabled()
-                ? new Membership(waits.count(), waits.longestMs(ctx.clockMs()))
+                ? new Membership(waits.count(), waits.longestMs(ctx.steadyMs()))
                 : null;
     }
 
@@ -352,7 +354,7 @@ public final class NodeFacts implements InfoFacts {
         long sum = 0;
         for (int i = 0; i < samples; i++) {
             int ref = database.expiringAt((int) ((long) i * count / samples));
-            sum += Math.max(0, Entry.expireAtMs(ctx.entry(ref)) - ctx.nowMs());
+            sum += Math.max(0, Entry.expireAtMs(ctx.entry(ref)) - ctx.unixMs());
         }
         return samples == 0 ? 0 : sum / samples;
     }

@@ -75,7 +75,7 @@ public final class ShutdownCommands {
         if (busy != null) {
             shutdown.beginAfterScript(client, Shutdown.Manner.of(words));
         } else {
-            shutdown.begin(client, Shutdown.Manner.of(words), ctx.clockMs());
+            shutdown.begin(client, Shutdown.Manner.of(words), ctx.steadyMs());
         }
     }
 }

@@ -73,7 +73,7 @@ public final class StreamClaimCommands {
                 } else if (args.is(i, "justid")) {
                     options.justIds = true;
                 } else if (args.is(i, "idle") && more) {
-                    options.deliveredMs = ctx.nowMs() - args.longAt(++i, RespError.XCLAIM_IDLE);
+                    options.deliveredMs = ctx.unixMs() - args.longAt(++i, RespError.XCLAIM_IDLE);
                 } else if (args.is(i, "time") && more) {
                     options.deliveredMs = args.longAt(++i, RespError.XCLAIM_TIME);
                 } else if (args.is(i, "retrycount") && more) {
@@ -86,8 +86,8 @@ public final class StreamClaimCommands {
                                     RespError.quoted(args.copy(i), Integer.MAX_VALUE)));
                 }
             }
-            if (options.deliveredMs < 0 || options.deliveredMs > ctx.nowMs()) {
-                options.deliveredMs = ctx.nowMs();
+            if (options.deliveredMs < 0 || options.deliveredMs > ctx.unixMs()) {
+                options.deliveredMs = ctx.unixMs();
             }
             return options;
         }
@@ -157,9 +157,9 @@ public final class StreamClaimCommands {
             ctx.tell("xgroup-createconsumer", args, 1);
             ctx.changed();
             return groups.createConsumer(
-                    group, args.address(3), args.bytes(3), ctx.nowMs(), StreamGroups.NEVER);
+                    group, args.address(3), args.bytes(3), ctx.unixMs(), StreamGroups.NEVER);
         }
-        groups.seenMs(consumer, ctx.nowMs());
+        groups.seenMs(consumer, ctx.unixMs());
         return consumer;
     }
 
@@ -181,8 +181,8 @@ public final class StreamClaimCommands {
                 return false;
             }
             delivery =
-                    groups.deliver(group, StreamGroups.MISSING, id.ms(), id.seq(), ctx.nowMs(), 1);
-        } else if (minIdleMs > 0 && ctx.nowMs() - groups.deliveredMs(delivery) < minIdleMs) {
+                    groups.deliver(group, StreamGroups.MISSING, id.ms(), id.seq(), ctx.unixMs(), 1);
+        } else if (minIdleMs > 0 && ctx.unixMs() - groups.deliveredMs(delivery) < minIdleMs) {
             // The idle time is negative on a replica whose clock is behind, so 0 means no check.
             return false;
         }
@@ -208,7 +208,7 @@ public final class StreamClaimCommands {
             StreamId id) {
         StreamGroups groups = stream.groups();
         groups.assign(delivery, id.ms(), id.seq(), consumer);
-        groups.activeMs(consumer, ctx.nowMs());
+        groups.activeMs(consumer, ctx.unixMs());
         ctx.changed();
         log(ctx, stream, args, idText, group, delivery);
     }
@@ -297,9 +297,9 @@ public final class StreamClaimCommands {
                 continue;
             }
             // The idle time is negative if the clock has gone back since the delivery.
-            if (minIdleMs == 0 || ctx.nowMs() - groups.deliveredMs(delivery) >= minIdleMs) {
+            if (minIdleMs == 0 || ctx.unixMs() - groups.deliveredMs(delivery) >= minIdleMs) {
                 groups.delivered(
-                        delivery, ctx.nowMs(), groups.deliveries(delivery) + (justIds ? 0 : 1));
+                        delivery, ctx.unixMs(), groups.deliveries(delivery) + (justIds ? 0 : 1));
                 byte[] idText = StreamId.text(id.ms(), id.seq());
                 take(ctx, stream, args, idText, group, consumer, delivery, id);
                 claimed.add(id.ms(), id.seq());

@@ -121,8 +121,8 @@ public final class StreamCommands {
             throw new CommandException(RespError.STREAM_EXHAUSTED);
         }
         if (options == null || !options.idGiven()) {
-            if (Long.compareUnsigned(ctx.nowMs(), last.ms()) > 0) {
-                id.set(ctx.nowMs(), 0);
+            if (Long.compareUnsigned(ctx.unixMs(), last.ms()) > 0) {
+                id.set(ctx.unixMs(), 0);
             } else {
                 id.increment();
             }

@@ -78,7 +78,7 @@ final class StreamEffects {
                                     ZERO));
             words.addAll(ids.subList(from, Math.min(ids.size(), from + IDS_PER_CLAIM_MAX)));
             words.add(TIME);
-            words.add(bytes(Long.toString(ctx.nowMs())));
+            words.add(bytes(Long.toString(ctx.unixMs())));
             ctx.effects().instead(words.toArray(byte[][]::new));
         }
     }

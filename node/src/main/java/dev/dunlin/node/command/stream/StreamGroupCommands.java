@@ -192,7 +192,7 @@ public final class StreamGroupCommands {
             return;
         }
         groups.createConsumer(
-                group, args.address(4), args.bytes(4), ctx.nowMs(), StreamGroups.NEVER);
+                group, args.address(4), args.bytes(4), ctx.unixMs(), StreamGroups.NEVER);
         ctx.changed();
         ctx.tell("xgroup-createconsumer", args, 2);
         reply.integer(1);

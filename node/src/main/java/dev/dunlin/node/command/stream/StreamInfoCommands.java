@@ -72,13 +72,13 @@ public final class StreamInfoCommands {
             reply.map(4);
             name(groups, consumer, reply);
             number(reply, "pending", groups.consumerPending(consumer));
-            number(reply, "idle", Math.max(0, ctx.nowMs() - groups.seenMs(consumer)));
+            number(reply, "idle", Math.max(0, ctx.unixMs() - groups.seenMs(consumer)));
             number(
                     reply,
                     "inactive",
                     activeMs == StreamGroups.NEVER
                             ? StreamGroups.NEVER
-                            : Math.max(0, ctx.nowMs() - activeMs));
+                            : Math.max(0, ctx.unixMs() - activeMs));
         }
     }
 

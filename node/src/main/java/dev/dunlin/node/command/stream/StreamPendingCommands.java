@@ -159,7 +159,7 @@ public final class StreamPendingCommands {
             reply.array(4);
             Streams.replyId(stream, groups.ms(at), groups.seq(at), reply);
             reply.bulk(groups.nameAddress(consumer), groups.nameBytes(consumer));
-            reply.integer(Math.max(0, ctx.nowMs() - groups.deliveredMs(delivery)));
+            reply.integer(Math.max(0, ctx.unixMs() - groups.deliveredMs(delivery)));
             reply.integer(groups.deliveries(delivery));
             at = groups.next(at);
         }
@@ -171,7 +171,7 @@ public final class StreamPendingCommands {
         long found = at;
         while (found != StreamGroups.NONE
                 && end.comparedTo(groups.ms(found), groups.seq(found)) >= 0) {
-            long idleMs = ctx.nowMs() - groups.deliveredMs(groups.delivery(found));
+            long idleMs = ctx.unixMs() - groups.deliveredMs(groups.delivery(found));
             if (minIdleMs == 0 || idleMs >= minIdleMs) {
                 return found;
             }

@@ -277,7 +277,7 @@ public final class StreamReadCommands {
         int name = request.consumer();
         int consumer = groups.findConsumer(group, args.address(name), args.bytes(name));
         if (consumer != StreamGroups.MISSING) {
-            groups.seenMs(consumer, ctx.nowMs());
+            groups.seenMs(consumer, ctx.unixMs());
             return consumer;
         }
         if (ctx.effects().listening()) {
@@ -287,7 +287,7 @@ public final class StreamReadCommands {
         ctx.tell("xgroup-createconsumer", args, request.key(number));
         ctx.changed();
         return groups.createConsumer(
-                group, args.address(name), args.bytes(name), ctx.nowMs(), StreamGroups.NEVER);
+                group, args.address(name), args.bytes(name), ctx.unixMs(), StreamGroups.NEVER);
     }
 
     /// Replies with entries that the group has not read yet, and advances the group.
@@ -352,15 +352,15 @@ public final class StreamReadCommands {
 
     private static void deliver(
             CommandContext ctx, StreamGroups groups, int group, int consumer, StreamId id) {
-        long nowMs = ctx.nowMs();
-        int made = groups.deliver(group, consumer, id.ms(), id.seq(), nowMs, 1);
+        long unixMs = ctx.unixMs();
+        int made = groups.deliver(group, consumer, id.ms(), id.seq(), unixMs, 1);
         if (made == StreamGroups.MISSING) {
             // XGROUP SETID has moved the group back, and the entry is pending already.
             int delivery = groups.findDelivery(group, id.ms(), id.seq());
             groups.assign(delivery, id.ms(), id.seq(), consumer);
-            groups.delivered(delivery, nowMs, 1);
+            groups.delivered(delivery, unixMs, 1);
         }
-        groups.activeMs(consumer, nowMs);
+        groups.activeMs(consumer, unixMs);
     }
 
     /// Replies with entries that the consumer has received but not acknowledged.
@@ -389,7 +389,7 @@ public final class StreamReadCommands {
             if (stream.find(cursor, groups.ms(at), groups.seq(at))) {
                 Streams.replyEntry(stream, cursor, reply);
                 int delivery = groups.delivery(at);
-                groups.delivered(delivery, ctx.nowMs(), groups.deliveries(delivery) + 1);
+                groups.delivered(delivery, ctx.unixMs(), groups.deliveries(delivery) + 1);
                 if (ctx.effects().listening()) {
                     ids.add(StreamId.text(groups.ms(at), groups.seq(at)));
                 }

@@ -78,7 +78,7 @@ final class ConditionCommands {
         long expireAtMs =
                 unit == 0
                         ? Database.NO_EXPIRY
-                        : ExpiryTime.parse(args, unit, unit + 1, ctx.nowMs(), "msetex");
+                        : ExpiryTime.parse(args, unit, unit + 1, ctx.unixMs(), "msetex");
         for (int i = 2; i < end && (onlyNew || onlyOld); i += 2) {
             if ((ctx.write(args, i) != CommandContext.MISSING) != onlyOld) {
                 reply.integer(0);

@@ -42,7 +42,7 @@ final class GetexCommand {
         long expireAtMs =
                 unit == 0
                         ? Database.NO_EXPIRY
-                        : ExpiryTime.parse(args, unit, unit + 1, ctx.nowMs(), "getex");
+                        : ExpiryTime.parse(args, unit, unit + 1, ctx.unixMs(), "getex");
         StringCommands.replyString(ctx, ref, reply);
         if (unit != 0) {
             expireAt(ctx, args, ref, expireAtMs);
@@ -57,7 +57,7 @@ final class GetexCommand {
     }
 
     private static void expireAt(CommandContext ctx, Args args, int ref, long expireAtMs) {
-        if (expireAtMs <= ctx.nowMs() && ctx.services().mayExpire()) {
+        if (expireAtMs <= ctx.unixMs() && ctx.services().mayExpire()) {
             ctx.event("del");
             ctx.delete(args, 1, ref);
             if (ctx.effects().listening()) {

@@ -68,7 +68,7 @@ final class SetCommand {
         long expireAtMs =
                 unit == 0
                         ? Database.NO_EXPIRY
-                        : ExpiryTime.parse(args, unit, unit + 1, ctx.nowMs(), "set");
+                        : ExpiryTime.parse(args, unit, unit + 1, ctx.unixMs(), "set");
         setWithOptions(ctx, args, options, comparison, expireAtMs, reply);
     }
 

@@ -129,11 +129,11 @@ public final class StringCommands {
     }
 
     private static void setex(CommandContext ctx, Args args, ReplyWriter reply) {
-        setUntil(ctx, args, ExpiryTime.at(args, 2, true, true, ctx.nowMs(), "setex"), reply);
+        setUntil(ctx, args, ExpiryTime.at(args, 2, true, true, ctx.unixMs(), "setex"), reply);
     }
 
     private static void psetex(CommandContext ctx, Args args, ReplyWriter reply) {
-        setUntil(ctx, args, ExpiryTime.at(args, 2, false, true, ctx.nowMs(), "psetex"), reply);
+        setUntil(ctx, args, ExpiryTime.at(args, 2, false, true, ctx.unixMs(), "psetex"), reply);
     }
 
     private static void setUntil(

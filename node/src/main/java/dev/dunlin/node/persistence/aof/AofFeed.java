@@ -36,7 +36,7 @@ final class AofFeed implements AutoCloseable {
     private final long heldBytesMax;
     private final AofWriter writer;
     private final BooleanSupplier timestamps;
-    private final LongSupplier nowMs;
+    private final LongSupplier steadyMs;
     private final LongSupplier unixMs;
     private final Runnable onLost;
     private final LogReader reader;
@@ -79,7 +79,7 @@ final class AofFeed implements AutoCloseable {
             long heldBytesMax,
             AofWriter writer,
             BooleanSupplier timestamps,
-            LongSupplier nowMs,
+            LongSupplier steadyMs,
             LongSupplier unixMs,
             Runnable onLost) {
         this.log = source.log();
@@ -90,7 +90,7 @@ final class AofFeed implements AutoCloseable {
         this.heldBytesMax = heldBytesMax;
         this.writer = writer;
         this.timestamps = timestamps;
-        this.nowMs = nowMs;
+        this.steadyMs = steadyMs;
         this.unixMs = unixMs;
         this.onLost = onLost;
         this.handedOffset = log.offset();
@@ -225,7 +225,7 @@ final class AofFeed implements AutoCloseable {
     }
 
     private void waitFromNow() {
-        waitingSinceMs = nowMs.getAsLong();
+        waitingSinceMs = steadyMs.getAsLong();
         waitingFor = handedOffset;
     }
 
@@ -244,7 +244,7 @@ final class AofFeed implements AutoCloseable {
         late =
                 policy == FsyncPolicy.EVERYSEC
                         && waitingSinceMs != NONE
-                        && nowMs.getAsLong() - waitingSinceMs > HELD_MS_MAX;
+                        && steadyMs.getAsLong() - waitingSinceMs > HELD_MS_MAX;
         if (late && !before) {
             delayed++;
         }

@@ -65,7 +65,7 @@ public final class AofLog {
             long heldBytesMax,
             FsyncPolicy policy,
             BooleanSupplier timestamps,
-            LongSupplier nowMs,
+            LongSupplier steadyMs,
             LongSupplier unixMs,
             Executor loop,
             Runnable onProgress,
@@ -88,7 +88,7 @@ public final class AofLog {
                         heldBytesMax,
                         writer,
                         timestamps,
-                        nowMs,
+                        steadyMs,
                         unixMs,
                         onLost);
     }
@@ -115,7 +115,7 @@ public final class AofLog {
     /// Starts to write what is logged from now on.
     ///
     /// @param heldBytesMax how many bytes may wait for the disk before writes must wait
-    /// @param nowMs the clock for how long bytes wait
+    /// @param steadyMs the clock for how long bytes wait
     /// @param unixMs the date, for the marks of `aof-timestamp-enabled`
     /// @param loop runs tasks on the node's loop, from any thread
     /// @param onProgress called when more was written or synced, or when the disk fails
@@ -126,7 +126,7 @@ public final class AofLog {
             long heldBytesMax,
             FsyncPolicy policy,
             BooleanSupplier timestamps,
-            LongSupplier nowMs,
+            LongSupplier steadyMs,
             LongSupplier unixMs,
             Executor loop,
             Runnable onProgress,
@@ -137,7 +137,7 @@ public final class AofLog {
                 heldBytesMax,
                 policy,
                 timestamps,
-                nowMs,
+                steadyMs,
                 unixMs,
                 loop,
                 onProgress,

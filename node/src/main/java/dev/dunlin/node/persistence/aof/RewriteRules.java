@@ -33,9 +33,9 @@ public final class RewriteRules {
         baseBytes = bytes;
     }
 
-    public void failed(long nowMs) {
+    public void failed(long steadyMs) {
         failures++;
-        lastFailureMs = nowMs;
+        lastFailureMs = steadyMs;
     }
 
     /// {@return failures since the last success, INFO's `aof_rewrites_consecutive_failures`}
@@ -44,21 +44,21 @@ public final class RewriteRules {
     }
 
     /// {@return whether the next attempt has to wait because earlier ones have failed}
-    public boolean isLimited(long nowMs) {
+    public boolean isLimited(long steadyMs) {
         if (failures < FAILURES_WITHOUT_DELAY) {
             return false;
         }
         int doublings = Math.min(failures - FAILURES_WITHOUT_DELAY, 6);
         long delayMs = Math.min(DELAY_STEP_MS << doublings, DELAY_MAX_MS);
-        return nowMs - lastFailureMs < delayMs;
+        return steadyMs - lastFailureMs < delayMs;
     }
 
     /// {@return whether a rewrite is due}
     ///
     /// @param percentage `auto-aof-rewrite-percentage`, 0 for never
     /// @param minBytes `auto-aof-rewrite-min-size`
-    public boolean isDue(long currentBytes, int percentage, long minBytes, long nowMs) {
-        if (percentage == 0 || currentBytes <= minBytes || isLimited(nowMs)) {
+    public boolean isDue(long currentBytes, int percentage, long minBytes, long steadyMs) {
+        if (percentage == 0 || currentBytes <= minBytes || isLimited(steadyMs)) {
             return false;
         }
         long base = Math.max(1, baseBytes);

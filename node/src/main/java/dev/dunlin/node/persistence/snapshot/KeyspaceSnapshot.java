@@ -117,19 +117,19 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
     ///
     /// @param released called when another snapshot may start
     public static KeyspaceSnapshot begin(
-            Keyspace keyspace, SnapshotForm form, long nowMs, Runnable released) {
-        return begin(keyspace, form, nowMs, released, HELD_BYTES_MAX);
+            Keyspace keyspace, SnapshotForm form, long unixMs, Runnable released) {
+        return begin(keyspace, form, unixMs, released, HELD_BYTES_MAX);
     }
 
     /// Same as [#begin(Keyspace, SnapshotForm, long, Runnable)], but with another limit for the old data that is held.
     public static KeyspaceSnapshot begin(
             Keyspace keyspace,
             SnapshotForm form,
-            long nowMs,
+            long unixMs,
             Runnable released,
             long heldBytesMax) {
         var snapshot = new KeyspaceSnapshot(keyspace, form, released, heldBytesMax);
-        snapshot.file.header(form, nowMs, keyspace);
+        snapshot.file.header(form, unixMs, keyspace);
         snapshot.sizes();
         keyspace.beginSnapshot(snapshot);
         return snapshot;

@@ -42,7 +42,7 @@ final class SnapshotFile implements AutoCloseable {
         this.values = writer.values();
     }
 
-    void header(SnapshotForm form, long nowMs, Keyspace keyspace) {
+    void header(SnapshotForm form, long unixMs, Keyspace keyspace) {
         MovingSlots moving = keyspace.moving();
         SnapshotCut cut = form.cut();
         if (form.format() == DataFormat.VALKEY) {
@@ -54,7 +54,7 @@ final class SnapshotFile implements AutoCloseable {
         }
         writer.aux("redis-ver", Version.REDIS);
         writer.aux("redis-bits", 64);
-        writer.aux("ctime", nowMs / 1000);
+        writer.aux("ctime", unixMs / 1000);
         writer.aux("used-mem", keyspace.usedBytes());
         if (cut != null) {
             writer.aux("repl-stream-db", cut.streamDb());
