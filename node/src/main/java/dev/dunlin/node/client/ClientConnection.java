@@ -6,6 +6,8 @@ import static java.util.Objects.requireNonNull;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.ClientLink;
 import dev.dunlin.node.command.ClientWait;
+import dev.dunlin.node.durability.ReplyBarrier;
+import dev.dunlin.node.durability.ReplyBarrier.Decision;
 import dev.dunlin.node.replication.PrimaryFeed;
 import dev.dunlin.node.replication.ReplicaSession;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -65,7 +67,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     private boolean awaitsSending;
 
     /// Whether a primary with a valid lease has made a queued reply. Then the replies may leave only while the lease is valid.
-    private boolean vouchedAsPrimary;
+    private boolean needsLease;
 
     /// Whether the next command must wait until queued replies have left, because the node must first confirm its lease,
     /// or because too many replies wait for the disk.
@@ -387,13 +389,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
     /// Takes the replies that `reply` holds; they leave at the end of the turn.
     ///
-    /// @param vouched whether they may leave only while the primary's lease is valid
-    /// @param dependence what the replies depend on; see [ReplySafety]
-    void queue(ReplyWriter reply, boolean vouched, long dependence, TurnReplies turn) {
+    /// @param underLease whether they may leave only while the primary's lease is valid
+    /// @param dependence what the replies depend on; see [ReplyBarrier#dependence]
+    void queue(ReplyWriter reply, boolean underLease, long dependence, TurnReplies turn) {
         if (!reply.isEmpty()) {
             processor.countSent(reply.writtenBytes());
             replies.add(reply, dependence);
-            vouchedAsPrimary |= vouched;
+            needsLease |= underLease;
         } else if (!client.closeAfterReply()) {
             return;
         }
@@ -407,32 +409,34 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     ///
     /// @return false when some must wait, and the caller must try again
     boolean sendQueued() {
-        ServingGate gate = processor.gate();
-        if (vouchedAsPrimary && !closed && !(gate.isPrimary() && gate.mayServe())) {
-            if (gate.mayRecover()) {
-                processor.waitsForLease();
-                withheld = true;
-                return false;
-            }
-            // Another node may have become primary meanwhile, so the writes of this
-            // client may be lost. The node must not confirm them.
+        ReplyBarrier barrier = processor.barrier();
+        Decision lease = barrier.checkLease(needsLease && !closed);
+        if (lease == Decision.WAIT) {
+            processor.waitsForLease();
+            withheld = true;
+            return false;
+        }
+        if (lease == Decision.ABORT) {
             close();
         }
         if (usesTls()) {
             // Encrypting copies a message that many subscribers share, so there must be room first.
             processor.memory().enforce();
         }
-        boolean all = closed || replies.transmit(processor.safety());
+        Decision writes = closed ? Decision.SEND : replies.transmit(barrier);
+        if (writes == Decision.ABORT) {
+            close();
+        }
         if (!closed) {
             limitOutput();
         }
-        if (!all && !closed) {
+        if (writes == Decision.WAIT && !closed) {
             withheld |= replies.isFull();
             return false;
         }
         awaitsSending = false;
         activeAtMs = processor.steadyMs();
-        vouchedAsPrimary = false;
+        needsLease = false;
         if (closed) {
             replies.drop();
             return true;
@@ -532,11 +536,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     public void endWait(Consumer<ReplyWriter> writer) {
         // No later command of this client may run before the reply is queued.
         client.block(ANSWERED);
-        boolean vouched = processor.runsVouched();
+        boolean underLease = processor.runsUnderLease();
         processor.outsideBatches(() -> {
             client.unblock();
             if (!client.wantsNoReply()) {
-                processor.reply(this, writer, vouched);
+                processor.reply(this, writer, underLease);
             }
             client.commandEnded();
             resume();
@@ -546,7 +550,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     @Override
     public void flushReplies() {
         processor.takeReplies(this);
-        if (!replies.transmit(processor.safety())) {
+        if (replies.transmit(processor.barrier()) != Decision.SEND) {
             // The caller's data must come after replies that may not leave
             // yet. Clients have no reason to send PSYNC right after writes, so
             // the simplest answer is to close the connection.

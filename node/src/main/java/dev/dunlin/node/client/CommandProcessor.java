@@ -12,6 +12,7 @@ import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.KeyspaceStats;
 import dev.dunlin.node.config.BufferLimits;
 import dev.dunlin.node.config.BufferShares;
+import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.KeysAhead;
 import dev.dunlin.node.loop.NodeLoop;
@@ -51,8 +52,7 @@ public final class CommandProcessor {
     private final HeldClients held;
     private final TurnReads reads;
     private final TurnReplies turn;
-    private final ServingGate gate;
-    private final ReplySafety safety;
+    private final ReplyBarrier barrier;
     private final ClientMemory clientMemory;
     private final BusyClients busy;
     private final long requestBytesMax = BufferShares.ofProcess().requestBytes();
@@ -89,7 +89,7 @@ public final class CommandProcessor {
     // For the current client: whether its commands run on a primary with a valid lease, and whether
     // the reply to one of them depends on which node owns the keys.
 
-    private boolean vouched;
+    private boolean underLease;
     private boolean ranOnKeys;
 
     public CommandProcessor(
@@ -102,8 +102,7 @@ public final class CommandProcessor {
             ReplyWriter reply,
             HeldClients held,
             TurnReplies turn,
-            ServingGate gate,
-            ReplySafety safety,
+            ReplyBarrier barrier,
             ClientMemory clientMemory,
             BusyClients busy) {
         this.loop = loop;
@@ -118,8 +117,7 @@ public final class CommandProcessor {
         this.held = held;
         this.reads = new TurnReads(loop, this::processTogether);
         this.turn = turn;
-        this.gate = gate;
-        this.safety = safety;
+        this.barrier = barrier;
         this.clientMemory = clientMemory;
         this.busy = busy;
     }
@@ -256,8 +254,8 @@ public final class CommandProcessor {
     }
 
     private void beginReplies(Client client) {
-        vouched = vouches();
-        batchMark = safety.mark();
+        underLease = barrier.holdsLease();
+        batchMark = barrier.mark();
         ranOnKeys = false;
         reply.begin(client.resp3());
     }
@@ -265,7 +263,7 @@ public final class CommandProcessor {
     private void queueReplies(ClientConnection connection) {
         // Replies that do not concern keys leave even
         // without a lease, so the node can be inspected.
-        connection.queue(reply, vouched && ranOnKeys, safety.dependence(batchMark), turn);
+        connection.queue(reply, underLease && ranOnKeys, barrier.dependence(batchMark), turn);
         turn.commandsRan();
     }
 
@@ -414,8 +412,8 @@ public final class CommandProcessor {
 
     /// Queues a reply that is not part of a batch of this client.
     ///
-    /// @param vouchedBefore whether it tells of something that happened under a lease, which may have lapsed since
-    void reply(ClientConnection connection, Consumer<ReplyWriter> writer, boolean vouchedBefore) {
+    /// @param leasedBefore whether it tells of something that happened under a lease, which may have lapsed since
+    void reply(ClientConnection connection, Consumer<ReplyWriter> writer, boolean leasedBefore) {
         // While another client's batch is running, the writer holds that client's replies.
         outsideBatches(() -> {
             reply.begin(connection.client().resp3());
@@ -428,7 +426,10 @@ public final class CommandProcessor {
                 return;
             }
             connection.queue(
-                    reply, vouchedBefore || vouches(), safety.dependence(safety.mark()), turn);
+                    reply,
+                    leasedBefore || barrier.holdsLease(),
+                    barrier.dependence(barrier.mark()),
+                    turn);
         });
     }
 
@@ -445,19 +446,14 @@ public final class CommandProcessor {
     }
 
     /// {@return whether commands are running that began on a primary with a valid lease}
-    boolean runsVouched() {
-        return replying && vouched;
-    }
-
-    /// {@return whether the node replies as a cluster's primary with a valid lease}
-    private boolean vouches() {
-        return gate.isGuarded() && gate.isPrimary() && gate.mayServe();
+    boolean runsUnderLease() {
+        return replying && underLease;
     }
 
     /// Queues what the running batch has replied to this connection so far.
     void takeReplies(ClientConnection connection) {
         if (replying && !reply.isEmpty()) {
-            connection.queue(reply, false, safety.dependence(batchMark), turn);
+            connection.queue(reply, false, barrier.dependence(batchMark), turn);
         }
     }
 
@@ -465,12 +461,8 @@ public final class CommandProcessor {
         return busy;
     }
 
-    ServingGate gate() {
-        return gate;
-    }
-
-    ReplySafety safety() {
-        return safety;
+    ReplyBarrier barrier() {
+        return barrier;
     }
 
     /// {@return the steady clock at the start of this turn}

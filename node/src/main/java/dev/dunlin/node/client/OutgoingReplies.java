@@ -3,6 +3,8 @@ package dev.dunlin.node.client;
 
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.node.config.BufferLimits;
+import dev.dunlin.node.durability.ReplyBarrier;
+import dev.dunlin.node.durability.ReplyBarrier.Decision;
 import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -25,7 +27,7 @@ final class OutgoingReplies {
     /// Not yet given to the socket.
     private final List<ByteBuf> queued = new ArrayList<>();
 
-    /// What each queued reply depends on; see [ReplySafety].
+    /// What each queued reply depends on; see [ReplyBarrier#dependence].
     private long[] dependences = new long[4];
 
     /// Everything given to the socket so far.
@@ -39,7 +41,7 @@ final class OutgoingReplies {
 
     /// Takes the replies that `reply` holds.
     ///
-    /// @param dependence what they depend on; see [ReplySafety]
+    /// @param dependence what they depend on; see [ReplyBarrier#dependence]
     void add(ReplyWriter reply, long dependence) {
         int before = queued.size();
         reply.finish(queued::add);
@@ -49,13 +51,18 @@ final class OutgoingReplies {
         Arrays.fill(dependences, before, queued.size(), dependence);
     }
 
-    /// Writes the replies that are safe, in order.
+    /// Writes replies in order, up to the first one that the barrier does not let pass.
     ///
-    /// @return whether nothing is queued any more
-    boolean transmit(ReplySafety safety) {
+    /// @return the decision for that reply; SEND when nothing is queued any more
+    Decision transmit(ReplyBarrier barrier) {
         int count = queued.size();
         int safe = 0;
-        while (safe < count && safety.isSafe(dependences[safe])) {
+        Decision decision = Decision.SEND;
+        while (safe < count) {
+            decision = barrier.checkWrites(dependences[safe]);
+            if (decision != Decision.SEND) {
+                break;
+            }
             ByteBuf reply = compact(queued.get(safe));
             writtenBytes += reply.readableBytes();
             channel.write(reply);
@@ -72,7 +79,7 @@ final class OutgoingReplies {
         if (safe > 0) {
             channel.flush();
         }
-        return safe == count;
+        return decision;
     }
 
     /// A reply that has to wait for a slow client is copied into a buffer of its own size. In the large buffer that it was written to, a

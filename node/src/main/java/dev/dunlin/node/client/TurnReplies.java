@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
+import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.loop.NodeLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.List;
 /// Thread: owned by the node's loop.
 public final class TurnReplies {
     private final NodeLoop loop;
-    private final ServingGate gate;
+    private final ReplyBarrier barrier;
     private final Runnable beforeSending;
     private final Runnable afterSending;
     private List<ClientConnection> waiting = new ArrayList<>();
@@ -30,9 +31,9 @@ public final class TurnReplies {
     /// @param beforeSending hands the log to its readers
     /// @param afterSending limits the memory of replies that could not be sent
     public TurnReplies(
-            NodeLoop loop, ServingGate gate, Runnable beforeSending, Runnable afterSending) {
+            NodeLoop loop, ReplyBarrier barrier, Runnable beforeSending, Runnable afterSending) {
         this.loop = loop;
-        this.gate = gate;
+        this.barrier = barrier;
         this.beforeSending = beforeSending;
         this.afterSending = afterSending;
         this.endTurn = loop.reusable(this::endTurn);
@@ -55,7 +56,7 @@ public final class TurnReplies {
     private void endTurn() {
         scheduled = false;
         beforeSending.run();
-        if (gate.isGuarded()) {
+        if (barrier.usesLease()) {
             // The loop may have been frozen since the commands ran; this call notices it.
             loop.turn();
         }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
-import dev.dunlin.node.client.ReplySafety;
 import dev.dunlin.node.command.AppendOnly;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.durability.DiskProgress;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.persistence.aof.AofFiles;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Manages the append-only file: loads it at startup, turns it on and off, rewrites it, and tells which replies must wait until
+/// Manages the append-only file: loads it at startup, turns it on and off, rewrites it, and reports which
 /// writes are as durable as `appendfsync` promises.
 ///
 /// ```
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 /// one at a time. In FIRST, writes are already appended to the file, but it is not valid before its base is in place.
 ///
 /// Thread: owned by the node's loop.
-public final class AppendOnlyFile implements AppendOnly, ReplySafety {
+public final class AppendOnlyFile implements AppendOnly, DiskProgress {
     private static final Logger LOG = LoggerFactory.getLogger(AppendOnlyFile.class);
 
     /// How long to wait after a first base has failed.
@@ -469,28 +469,20 @@ public final class AppendOnlyFile implements AppendOnly, ReplySafety {
     // ---- What is promised ----
 
     @Override
-    public long mark() {
-        return log == null ? NOTHING : replication.log().offset();
+    public boolean isAppending() {
+        return log != null;
     }
 
     @Override
-    public long dependence(long mark) {
-        if (log == null) {
-            return NOTHING;
-        }
-        long offset = replication.log().offset();
-        return offset == mark ? -offset : offset;
-    }
-
-    @Override
-    public boolean isSafe(long dependence) {
+    public boolean isDurable(long offset) {
         AofLog current = log;
-        if (current == null || current.isSafe(Math.abs(dependence))) {
-            return true;
-        }
-        // While the disk fails, clients that have changed nothing do not wait for it:
-        // see ADR 13, "Disks that fail".
-        return dependence <= NOTHING && current.failure() != null;
+        return current == null || current.isSafe(offset);
+    }
+
+    @Override
+    public boolean isFailing() {
+        AofLog current = log;
+        return current != null && current.failure() != null;
     }
 
     /// {@return whether writes must wait, because too much of the log is not in the file yet}

@@ -37,6 +37,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.health.HttpPort;
 import dev.dunlin.node.health.NodeHealth;
 import dev.dunlin.node.health.Readiness;
@@ -336,7 +337,8 @@ public final class Node implements AutoCloseable, NodeServices {
                     retryHeld();
                 }));
         dataSet.watch(appendOnly);
-        replies = new TurnReplies(loop, guards, replication::endOfTurn, clientMemory::enforce);
+        var barrier = new ReplyBarrier(guards, appendOnly, log::offset);
+        replies = new TurnReplies(loop, barrier, replication::endOfTurn, clientMemory::enforce);
         busyClients =
                 new BusyClients(
                         loop,
@@ -356,8 +358,7 @@ public final class Node implements AutoCloseable, NodeServices {
                         new ReplyWriter(PooledByteBufAllocator.DEFAULT, clientMemory::require),
                         held,
                         replies,
-                        guards,
-                        appendOnly,
+                        barrier,
                         clientMemory,
                         busyClients);
         Files.createDirectories(Path.of(settings.get(Directives.DIR)));

@@ -2,7 +2,6 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.node.client.HotSettings;
-import dev.dunlin.node.client.ServingGate;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
@@ -11,6 +10,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Flag;
 import dev.dunlin.node.command.Guards;
 import dev.dunlin.node.command.KeyRouting;
+import dev.dunlin.node.durability.PrimaryLease;
 import dev.dunlin.node.resp.RespError;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// the keys, memory, the disk, the node's role, and whether its data is complete.
 ///
 /// Thread: owned by the node's loop.
-final class NodeGuards implements Guards, ServingGate {
+final class NodeGuards implements Guards, PrimaryLease {
     private static final String UNPAUSE = "client|unpause";
     private static final String MOVED = "MOVED";
 
@@ -107,7 +107,7 @@ final class NodeGuards implements Guards, ServingGate {
     }
 
     @Override
-    public boolean isGuarded() {
+    public boolean isRequired() {
         return member != null;
     }
 

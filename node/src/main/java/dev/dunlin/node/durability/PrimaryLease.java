@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.durability;
+
+/// The lease under which a cluster's primary serves clients (ADR 4). A primary that was frozen or cut off must not reply until it
+/// knows that no other node has replaced it.
+///
+/// Thread: called on the node's loop.
+public interface PrimaryLease {
+    /// {@return whether the node has joined a cluster; any other node needs no lease}
+    boolean isRequired();
+
+    /// {@return whether the node may serve clients now}
+    boolean mayServe();
+
+    boolean isPrimary();
+
+    /// {@return whether an expired lease may still be renewed: the node still considers itself a primary, and the cluster is up}
+    boolean mayRecover();
+}

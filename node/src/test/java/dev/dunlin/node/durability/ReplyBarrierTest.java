@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.durability;
+
+import static dev.dunlin.node.durability.ReplyBarrier.Decision.ABORT;
+import static dev.dunlin.node.durability.ReplyBarrier.Decision.SEND;
+import static dev.dunlin.node.durability.ReplyBarrier.Decision.WAIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/// Each way in which the wait of a reply ends, without a node.
+class ReplyBarrierTest {
+    private static final class Facts implements PrimaryLease, DiskProgress {
+        boolean clustered = true;
+        boolean leaseValid = true;
+        boolean primary = true;
+        boolean clusterUp = true;
+        boolean appending = true;
+        boolean failing;
+        long logOffset = 100;
+        long durableOffset = 100;
+
+        @Override
+        public boolean isRequired() {
+            return clustered;
+        }
+
+        @Override
+        public boolean mayServe() {
+            return leaseValid;
+        }
+
+        @Override
+        public boolean isPrimary() {
+            return primary;
+        }
+
+        @Override
+        public boolean mayRecover() {
+            return primary && clusterUp;
+        }
+
+        @Override
+        public boolean isAppending() {
+            return appending;
+        }
+
+        @Override
+        public boolean isDurable(long offset) {
+            return offset <= durableOffset;
+        }
+
+        @Override
+        public boolean isFailing() {
+            return failing;
+        }
+    }
+
+    private final Facts facts = new Facts();
+    private final ReplyBarrier barrier = new ReplyBarrier(facts, facts, () -> facts.logOffset);
+
+    /// {@return the dependence of the reply to a write}
+    private long write() {
+        long mark = barrier.mark();
+        facts.logOffset += 10;
+        return barrier.dependence(mark);
+    }
+
+    /// {@return the dependence of the reply to a read}
+    private long read() {
+        return barrier.dependence(barrier.mark());
+    }
+
+    @Test
+    void givenNodeWithoutCluster_whenCommandsRun_thenTheyHoldNoLease() {
+        facts.clustered = false;
+
+        assertThat(barrier.usesLease()).isFalse();
+        assertThat(barrier.holdsLease()).isFalse();
+    }
+
+    @Test
+    void givenReplica_whenCommandsRun_thenTheyHoldNoLease() {
+        facts.primary = false;
+
+        assertThat(barrier.holdsLease()).isFalse();
+    }
+
+    @Test
+    void givenExpiredLease_whenItIsRenewed_thenTheReplyIsSent() {
+        boolean needsLease = barrier.holdsLease();
+        facts.leaseValid = false;
+        assertThat(barrier.checkLease(needsLease)).isEqualTo(WAIT);
+
+        facts.leaseValid = true;
+
+        assertThat(barrier.checkLease(needsLease)).isEqualTo(SEND);
+    }
+
+    @Test
+    void givenReplyMadeUnderLease_whenTheNodeBecomesAReplica_thenItIsAborted() {
+        boolean needsLease = barrier.holdsLease();
+
+        facts.primary = false;
+
+        assertThat(barrier.checkLease(needsLease)).isEqualTo(ABORT);
+    }
+
+    @Test
+    void givenExpiredLease_whenTheClusterGoesDown_thenOnlyRepliesThatNeedItAreAborted() {
+        facts.leaseValid = false;
+
+        facts.clusterUp = false;
+
+        assertThat(barrier.checkLease(true)).isEqualTo(ABORT);
+        assertThat(barrier.checkLease(false)).isEqualTo(SEND);
+    }
+
+    @Test
+    void givenTwoWrites_whenTheFirstBecomesDurable_thenOnlyItsReplyIsSent() {
+        long first = write();
+        long second = write();
+        assertThat(barrier.checkWrites(first)).isEqualTo(WAIT);
+
+        facts.durableOffset += 10;
+
+        assertThat(barrier.checkWrites(first)).isEqualTo(SEND);
+        assertThat(barrier.checkWrites(second)).isEqualTo(WAIT);
+    }
+
+    @Test
+    void givenWriteThatIsNotDurable_whenOthersRead_thenOnlyLaterReadsWait() {
+        long before = read();
+        write();
+        long after = read();
+
+        assertThat(barrier.checkWrites(before)).isEqualTo(SEND);
+        assertThat(barrier.checkWrites(after)).isEqualTo(WAIT);
+    }
+
+    @Test
+    void givenWaitingReplies_whenTheDiskFails_thenReadsAreSentAndWritesWait() {
+        long write = write();
+        long read = read();
+
+        facts.failing = true;
+
+        assertThat(barrier.checkWrites(read)).isEqualTo(SEND);
+        assertThat(barrier.checkWrites(write)).isEqualTo(WAIT);
+    }
+
+    @Test
+    void givenWaitingReply_whenTheFileIsTurnedOff_thenItIsSent() {
+        long write = write();
+
+        facts.appending = false;
+
+        assertThat(barrier.checkWrites(write)).isEqualTo(SEND);
+    }
+
+    @Test
+    void givenWriteWithoutFile_whenTheFileIsTurnedOn_thenItsReplyDoesNotWait() {
+        facts.appending = false;
+        long write = write();
+
+        facts.appending = true;
+
+        assertThat(barrier.checkWrites(write)).isEqualTo(SEND);
+    }
+}
