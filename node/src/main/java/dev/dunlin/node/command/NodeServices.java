@@ -6,6 +6,8 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.observe.Observation;
+import dev.dunlin.node.persistence.api.AppendOnly;
+import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.Replication;

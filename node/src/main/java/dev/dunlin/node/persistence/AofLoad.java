@@ -73,7 +73,7 @@ final class AofLoad {
     private final NodeLoop loop;
     private final AofFiles files;
     private final @Nullable Path dump;
-    private final ReplayedCommands commands;
+    private final CommandReplay commands;
     private final Supplier<KeyspaceLoader> loaders;
     private final LoadProgress progress;
     private final RdbLimits limits;
@@ -98,7 +98,7 @@ final class AofLoad {
             NodeLoop loop,
             AofFiles files,
             @Nullable Path dump,
-            ReplayedCommands commands,
+            CommandReplay commands,
             Supplier<KeyspaceLoader> loaders,
             LoadProgress progress,
             RdbLimits limits,
@@ -125,7 +125,7 @@ final class AofLoad {
             NodeLoop loop,
             AofFiles files,
             @Nullable Path dump,
-            ReplayedCommands commands,
+            CommandReplay commands,
             Supplier<KeyspaceLoader> loaders,
             LoadProgress progress,
             RdbLimits limits,

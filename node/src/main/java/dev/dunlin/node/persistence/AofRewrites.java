@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
-import dev.dunlin.node.command.AppendOnly.Rewrite;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.aof.AofLog;
 import dev.dunlin.node.persistence.aof.RewriteRules;
+import dev.dunlin.node.persistence.api.AppendOnly.Rewrite;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,20 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
-import dev.dunlin.node.command.Args;
-import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandRunner;
-import dev.dunlin.node.command.CommandTable;
-import dev.dunlin.node.command.LogWriter;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.aof.AofFiles;
 import dev.dunlin.node.persistence.rdb.RdbLimits;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
+import dev.dunlin.node.value.Values;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that is needed to load an append-only file into this node.
@@ -23,35 +21,34 @@ import org.jspecify.annotations.Nullable;
 public final class AofStart {
     private final NodeLoop loop;
     private final Settings settings;
-    private final CommandTable commands;
-    private final CommandRunner runner;
-    private final CommandContext ctx;
-    private final LogWriter log;
+    private final Keyspace keyspace;
+    private final Supplier<Values> values;
+    private final Supplier<CommandReplay> replays;
     private final LoadProgress progress;
     private final Executor background;
 
+    /// @param replays creates the replay for each load
     public AofStart(
             NodeLoop loop,
             Settings settings,
-            CommandTable commands,
-            CommandRunner runner,
-            LogWriter log,
+            Keyspace keyspace,
+            Supplier<Values> values,
+            Supplier<CommandReplay> replays,
             LoadProgress progress,
             Executor background) {
         this.loop = loop;
         this.settings = settings;
-        this.commands = commands;
-        this.runner = runner;
-        this.ctx = runner.context();
-        this.log = log;
+        this.keyspace = keyspace;
+        this.values = values;
+        this.replays = replays;
         this.progress = progress;
         this.background = background;
     }
 
     /// Empties the node.
     void clear() {
-        ctx.keyspace().clear();
-        ctx.keyspace().libraries().clear();
+        keyspace.clear();
+        keyspace.libraries().clear();
     }
 
     /// Loads the files into the node, which must be empty.
@@ -62,15 +59,11 @@ public final class AofStart {
                 loop,
                 files,
                 dump,
-                new ReplayedCommands(
-                        commands,
-                        runner,
-                        log,
-                        new Args(ctx.keyspace().index(), settings.get(Directives.CLUSTER_ENABLED))),
+                replays.get(),
                 // Expired keys are kept, because later commands may depend on them.
-                () -> new KeyspaceLoader(ctx.keyspace(), ctx.values()),
+                () -> new KeyspaceLoader(keyspace, values.get()),
                 progress,
-                new RdbLimits(RdbLimits.STRING_BYTES_MAX, ctx.keyspace().databases(), true),
+                new RdbLimits(RdbLimits.STRING_BYTES_MAX, keyspace.databases(), true),
                 settings.get(Directives.AOF_LOAD_TRUNCATED),
                 background,
                 onDone);

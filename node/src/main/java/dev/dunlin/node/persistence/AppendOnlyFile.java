@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
-import dev.dunlin.node.command.AppendOnly;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
@@ -12,6 +11,7 @@ import dev.dunlin.node.persistence.aof.AofFiles;
 import dev.dunlin.node.persistence.aof.AofLog;
 import dev.dunlin.node.persistence.aof.Disk;
 import dev.dunlin.node.persistence.aof.FsyncPolicy;
+import dev.dunlin.node.persistence.api.AppendOnly;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.RespError;
 import java.io.IOException;

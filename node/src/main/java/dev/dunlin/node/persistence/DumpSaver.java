@@ -2,14 +2,12 @@
 package dev.dunlin.node.persistence;
 
 import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.ClientWait;
-import dev.dunlin.node.command.Persistence;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.observe.InfoFacts;
+import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
 import dev.dunlin.node.replication.DataFormat;
@@ -42,9 +40,9 @@ public final class DumpSaver implements Persistence {
     private static final Logger LOG = LoggerFactory.getLogger(DumpSaver.class);
 
     /// The error reply to a SAVE that failed. As in Redis it gives no reason; the log does.
-    private static final RespError FAILED = RespError.of("ERR");
 
     private final NodeLoop loop;
+
     private final Settings settings;
     private final Keyspace keyspace;
     private final Snapshots snapshots;
@@ -161,11 +159,11 @@ public final class DumpSaver implements Persistence {
     }
 
     @Override
-    public Start saveFor(Client client) {
+    public Start save(Consumer<Boolean> onEnd) {
         if (isSaving() || snapshots.use() == Snapshots.Use.SYNC) {
             return Start.SAVE_IN_PROGRESS;
         }
-        want(new SaveWait(client, false));
+        want(onEnd);
         return Start.STARTED;
     }
 
@@ -175,49 +173,16 @@ public final class DumpSaver implements Persistence {
     }
 
     @Override
-    public boolean saveEmptied(@Nullable Client client) {
+    public boolean saveEmptied(@Nullable Consumer<Boolean> onEnd) {
         if (settings.get(Directives.SAVE).isEmpty()) {
             return false;
         }
-        if (client == null) {
+        if (onEnd == null) {
             want(false);
         } else {
-            want(new SaveWait(client, true));
+            want(onEnd);
         }
-        return client != null;
-    }
-
-    /// A client that waits for the end of a save.
-    private static final class SaveWait implements ClientWait, Consumer<Boolean> {
-        private final Client client;
-        private final boolean okAnyway;
-        private boolean cancelled;
-
-        /// @param okAnyway whether the reply is OK even when nothing was saved
-        SaveWait(Client client, boolean okAnyway) {
-            this.client = client;
-            this.okAnyway = okAnyway;
-            client.block(this);
-        }
-
-        @Override
-        public void cancel() {
-            cancelled = true;
-        }
-
-        @Override
-        public void accept(Boolean saved) {
-            if (!cancelled) {
-                client.link()
-                        .endWait(reply -> {
-                            if (saved || okAnyway) {
-                                reply.ok();
-                            } else {
-                                reply.error(FAILED);
-                            }
-                        });
-            }
-        }
+        return true;
     }
 
     @Override

@@ -5,7 +5,7 @@
 /// then [StartUp], which loads one of the two when the node starts.
 ///
 /// `aof` writes and reads the files of the append-only file, `rdb` knows the RDB format, `snapshot` converts the keyspace into
-/// that format and back, and `codec` has its checksum and compression.
+/// that format and back, and `codec` has its checksum and compression. `api` has the interfaces that commands call.
 @NullMarked
 package dev.dunlin.node.persistence;
 

@@ -16,7 +16,6 @@ import dev.dunlin.node.client.RespServer;
 import dev.dunlin.node.client.TurnReplies;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.cluster.SlotHandOver;
-import dev.dunlin.node.command.AppendOnly;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
@@ -28,7 +27,6 @@ import dev.dunlin.node.command.KeyspaceStats;
 import dev.dunlin.node.command.LogWriter;
 import dev.dunlin.node.command.Migrator;
 import dev.dunlin.node.command.NodeServices;
-import dev.dunlin.node.command.Persistence;
 import dev.dunlin.node.command.Revocation;
 import dev.dunlin.node.command.Shutdown;
 import dev.dunlin.node.command.SlotMigrations;
@@ -67,6 +65,8 @@ import dev.dunlin.node.persistence.Snapshots;
 import dev.dunlin.node.persistence.StartUp;
 import dev.dunlin.node.persistence.aof.Disk;
 import dev.dunlin.node.persistence.aof.SystemDisk;
+import dev.dunlin.node.persistence.api.AppendOnly;
+import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.Failover;
 import dev.dunlin.node.replication.LinkState;
@@ -322,9 +322,14 @@ public final class Node implements AutoCloseable, NodeServices {
                         new AofStart(
                                 loop,
                                 settings,
-                                commands,
-                                runner,
-                                writeLog,
+                                keyspace,
+                                context::values,
+                                () ->
+                                        new ReplayedCommands(
+                                                commands,
+                                                runner,
+                                                writeLog,
+                                                new Args(keyspace.index(), clustered)),
                                 loadProgress,
                                 background),
                         new AofBases(

@@ -15,6 +15,8 @@ import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.DebugAllocator;
 import dev.dunlin.node.offheap.SlabAllocator;
+import dev.dunlin.node.persistence.api.AppendOnly;
+import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.Replication;
@@ -39,6 +41,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that is needed to run commands, without sockets and with its own clock. Closing it checks
@@ -423,7 +426,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
         public void scheduleSave() {}
 
         @Override
-        public Start saveFor(Client client) {
+        public Start save(Consumer<Boolean> onEnd) {
             return Start.SAVE_IN_PROGRESS;
         }
 
@@ -431,7 +434,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
         public void beforeEmptying() {}
 
         @Override
-        public boolean saveEmptied(@Nullable Client client) {
+        public boolean saveEmptied(@Nullable Consumer<Boolean> onEnd) {
             return false;
         }
 

@@ -10,10 +10,10 @@ import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.Persistence;
 import dev.dunlin.node.command.Reach;
 import dev.dunlin.node.command.Watches;
 import dev.dunlin.node.keyspace.Database;
+import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.List;
@@ -59,7 +59,10 @@ public final class DatabaseCommands {
             flush(ctx, ctx.keyspace().database(i));
         }
         emptied(ctx, args, keys);
-        if (!persistence.saveEmptied(ctx.mayBlock() ? ctx.client() : null)) {
+        SaveWait wait = ctx.mayBlock() ? new SaveWait(ctx.client(), true) : null;
+        if (persistence.saveEmptied(wait) && wait != null) {
+            ctx.client().block(wait);
+        } else {
             reply.ok();
         }
     }

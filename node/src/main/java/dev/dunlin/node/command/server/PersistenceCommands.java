@@ -14,7 +14,7 @@ import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.Persistence;
+import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.List;
@@ -43,7 +43,9 @@ public final class PersistenceCommands {
 
     private static void save(CommandContext ctx, Args args, ReplyWriter reply) {
         // The client is blocked, and gets its reply when the file is in place.
-        check(ctx.services().persistence().saveFor(ctx.client()));
+        var wait = new SaveWait(ctx.client(), false);
+        check(ctx.services().persistence().save(wait));
+        ctx.client().block(wait);
     }
 
     private static void bgsave(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.persistence;
+package dev.dunlin.node.server;
 
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
@@ -9,6 +9,7 @@ import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.LogWriter;
 import dev.dunlin.node.command.PropagationErrors;
 import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.persistence.CommandReplay;
 import dev.dunlin.node.persistence.aof.CommandBlock;
 import dev.dunlin.node.replication.ReplicationLog;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// keys are still visible, and they are not logged again.
 ///
 /// Thread: owned by the node's loop.
-final class ReplayedCommands {
+final class ReplayedCommands implements CommandReplay {
     private static final int NAME_BYTES_MAX = 128;
 
     private static final String REWRITE_FIRST =
@@ -63,25 +64,23 @@ final class ReplayedCommands {
         client.fromPrimary(true);
     }
 
-    /// {@return whether a command has failed, so that the data lacks a write of the files}
-    boolean hasFailures() {
+    @Override
+    public boolean hasFailures() {
         return errors.hasReported();
     }
 
-    /// The next command is the first of a file. Each file begins in database 0.
-    void beginFile() {
+    @Override
+    public void beginFile() {
         client.database(0);
     }
 
-    /// {@return the database that the last command of all files has left selected, or `before` when there was none}
-    int databaseOr(int before) {
+    @Override
+    public int databaseOr(int before) {
         return database == ReplicationLog.NO_DB ? before : database;
     }
 
-    /// Runs all commands of a block.
-    ///
-    /// @return why the replay has stopped at a command that must not be skipped, or null
-    @Nullable String run(CommandBlock block, long unixMs, String file) {
+    @Override
+    public @Nullable String run(CommandBlock block, long unixMs, String file) {
         log.mute(true);
         try {
             while (block.nextCommand()) {

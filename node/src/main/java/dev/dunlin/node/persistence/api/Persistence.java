@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.command;
+package dev.dunlin.node.persistence.api;
 
 import dev.dunlin.node.observe.InfoFacts;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The data set on disk, as commands see it.
@@ -27,10 +28,10 @@ public interface Persistence {
     /// BGSAVE within a transaction: saves when the transaction has ended.
     void scheduleSave();
 
-    /// SAVE: same as BGSAVE, but the client waits for the end.
+    /// SAVE: same as BGSAVE, but the caller is notified of the end.
     ///
-    /// @param client is blocked until the save has ended, but only if the answer is [Start#STARTED]
-    Start saveFor(Client client);
+    /// @param onEnd called after the running command with whether the save succeeded, but only if the answer is [Start#STARTED]
+    Start save(Consumer<Boolean> onEnd);
 
     /// Called before a command deletes all data. Cancels a save that is under way, because it would keep the deleted data.
     void beforeEmptying();
@@ -38,9 +39,9 @@ public interface Persistence {
     /// Called after a command has deleted all data. If there are save points, saves the empty data set, so
     /// that the next start does not load the old data.
     ///
-    /// @param client the client to block until the save has ended, or null if it must not be blocked
-    /// @return whether the client was blocked; it will get OK, even if the save fails
-    boolean saveEmptied(@Nullable Client client);
+    /// @param onEnd called after the running command with whether the save succeeded; may be null
+    /// @return whether a save follows; if not, `onEnd` is never called
+    boolean saveEmptied(@Nullable Consumer<Boolean> onEnd);
 
     /// How DEBUG RELOAD ended.
     enum Reload {

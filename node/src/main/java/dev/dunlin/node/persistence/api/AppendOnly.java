@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.node.command;
+package dev.dunlin.node.persistence.api;
 
 import dev.dunlin.node.observe.InfoFacts;
 import org.jspecify.annotations.Nullable;

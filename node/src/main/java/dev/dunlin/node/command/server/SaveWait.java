@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command.server;
+
+import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.ClientWait;
+import dev.dunlin.node.resp.RespError;
+import java.util.function.Consumer;
+
+/// A client that waits for the end of a save.
+///
+/// Thread: owned by the node's loop.
+final class SaveWait implements ClientWait, Consumer<Boolean> {
+    private static final RespError FAILED = RespError.of("ERR");
+
+    private final Client client;
+    private final boolean okAnyway;
+    private boolean cancelled;
+
+    /// @param okAnyway whether the reply is OK even when nothing was saved
+    SaveWait(Client client, boolean okAnyway) {
+        this.client = client;
+        this.okAnyway = okAnyway;
+    }
+
+    @Override
+    public void cancel() {
+        cancelled = true;
+    }
+
+    @Override
+    public void accept(Boolean saved) {
+        if (!cancelled) {
+            client.link()
+                    .endWait(reply -> {
+                        if (saved || okAnyway) {
+                            reply.ok();
+                        } else {
+                            reply.error(FAILED);
+                        }
+                    });
+        }
+    }
+}
