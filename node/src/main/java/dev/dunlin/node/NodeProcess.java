@@ -107,17 +107,17 @@ final class NodeProcess {
     /// Keeps a node and the process in step. On the node's loop.
     private void follow(Node node, SharedSettings.Member member, boolean wasPrimary) {
         member.catchUp();
-        boolean primary = !node.replication().isReplica();
+        boolean primary = !node.services().replication().isReplica();
         if (primary != wasPrimary) {
             oomScore.roleChanged(primary);
         }
-        node.after(NodeLoop.TICK_MS, () -> follow(node, member, primary));
+        node.services().after(NodeLoop.TICK_MS, () -> follow(node, member, primary));
     }
 
     /// On the node's loop. A node inside a test does not do this, because it does not own the process.
     private static void trimHeap(Node node, HeapTrim trim) {
-        trim.tick(node.steadyMs(), node.heap());
-        node.after(1000, () -> trimHeap(node, trim));
+        trim.tick(node.services().steadyMs(), node.services().heap());
+        node.services().after(1000, () -> trimHeap(node, trim));
     }
 
     /// On the loop of the node that got CONFIG SET.

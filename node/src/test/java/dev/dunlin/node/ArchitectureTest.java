@@ -175,7 +175,7 @@ class ArchitectureTest {
     private static final Set<String> DATED =
             Set.of(
                     "NodeLoop",
-                    "Node",
+                    "NodeDuties",
                     "CommandProcessor",
                     "BusyClients",
                     "ReplicatedDataSet",

@@ -135,8 +135,8 @@ public final class DunlinNode {
     /// primary puts something into its log, and a replica tells all nodes of itself, as it does after a change of its settings.
     void advertiseReplicas() {
         ask(own -> {
-            Replication replication = own.replication();
-            ClusterMember member = Objects.requireNonNull(own.cluster());
+            Replication replication = own.services().replication();
+            ClusterMember member = Objects.requireNonNull(own.services().cluster());
             if (!replication.isReplica()) {
                 replication.requestAcks();
                 replication.endOfTurn();

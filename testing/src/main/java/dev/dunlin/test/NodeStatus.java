@@ -19,8 +19,8 @@ record NodeStatus(
         int port, int primaryPort, boolean serves, long offset, @Nullable ClusterView view) {
     /// On the node's loop.
     static NodeStatus of(Node node) {
-        Replication replication = node.replication();
-        ClusterMember member = node.cluster();
+        Replication replication = node.services().replication();
+        ClusterMember member = node.services().cluster();
         return new NodeStatus(
                 node.port(),
                 replication.primary().map(Replication.Primary::port).orElse(0),

@@ -67,7 +67,7 @@ class BrokenInvariantTest {
             throws Exception {
         assertOnlyAnsweredWritesStay((node, _) ->
                 node.offer(() -> {
-                    node.replication().log().startCommand(0, 3);
+                    node.services().replication().log().startCommand(0, 3);
                     throw Invariant.broken("no memory for the log");
                 }));
     }

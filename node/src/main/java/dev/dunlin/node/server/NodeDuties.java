@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.node.client.IdleClients;
+import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.health.Readiness;
+import dev.dunlin.node.loop.Duties;
+import dev.dunlin.node.observe.ProcessStats;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The periodic work of a node.
+///
+/// Thread: the duties run on the node's loop.
+final class NodeDuties {
+    private final NodeParts parts;
+
+    NodeDuties(NodeParts parts) {
+        this.parts = parts;
+    }
+
+    /// {@return what has to be done at each tick, in this order}
+    Duties create() {
+        var idleClients = new IdleClients(parts.settings, parts.clients, parts.context.monitors());
+        return new Duties()
+                .add("observation", this::observe)
+                .add("replication", () -> parts.replication.tick(parts.loop.steadyMs()))
+                .add("snapshots", parts.snapshots::tick)
+                .add("saving", parts.persistence::tick)
+                .add("the append-only file", parts.appendOnly::tick)
+                .add("reports to the cluster", parts.clusterOrders::report)
+                .add("moves of keys", parts.migrator::look)
+                .add("moves of slots", parts.slotMoves::look)
+                .add("shutdown", () -> parts.shutdown.check(parts.loop.steadyMs()))
+                .add("held commands", parts::retryHeld)
+                .add("blocked clients", () -> parts.runner.checkBlocked(parts.loop.unixMs()))
+                .add("slow readers", this::dropSlowReaders)
+                .add("idle clients", () -> idleClients.tick(parts.loop.steadyMs()))
+                .add("certificates and secrets", parts.network::tick)
+                .add("eviction", parts.memoryLimit::tick)
+                .add("defragmentation", parts.defragmentation::tick)
+                .add("clients' memory", parts.clientMemory::tick)
+                .add("expiry", parts.expiryAndReclaim::tick)
+                .add("health", this::reportHealth);
+    }
+
+    private void observe() {
+        parts.keyspace.access().time(parts.loop.steadyMs());
+        parts.observation.sample(
+                parts.loop.steadyMs(),
+                parts.stats.commandsProcessed,
+                parts.stats.bytesReceived,
+                parts.stats.bytesSent,
+                parts.keyspace.usedBytes() + parts.replication.log().memoryBytes());
+        parts.observation.sampleReplication(
+                parts.loop.steadyMs(),
+                parts.replication.stats().bytesReceived(),
+                parts.replication.stats().bytesSent());
+        parts.observation
+                .loop()
+                .sample(parts.loop.steadyMs(), parts.loop.turns(), ProcessStats.threadBusyNs());
+    }
+
+    private void reportHealth() {
+        parts.health.observe(
+                new Readiness.Facts(
+                        parts.shutdown.isUnderWay(),
+                        parts.loadProgress.isLoading(),
+                        parts.clustered,
+                        clusterView(),
+                        parts.replication.linkState()));
+    }
+
+    private @Nullable ClusterView clusterView() {
+        ClusterMember member = parts.seat.member();
+        return member == null ? null : member.view();
+    }
+
+    /// Checks the soft limit of every client's output buffer, because a client that stays above it
+    /// may never send another command.
+    private void dropSlowReaders() {
+        if (parts.hotSettings.outputBuffer().softBytes() > 0) {
+            List.copyOf(parts.clients.all()).forEach(client -> client.link().limitOutput());
+        }
+    }
+}

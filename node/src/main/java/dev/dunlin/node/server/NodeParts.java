@@ -1,0 +1,480 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import dev.dunlin.node.client.BusyClients;
+import dev.dunlin.node.client.ClientMemory;
+import dev.dunlin.node.client.ClientRegistry;
+import dev.dunlin.node.client.CommandProcessor;
+import dev.dunlin.node.client.HeldClients;
+import dev.dunlin.node.client.HotSettings;
+import dev.dunlin.node.client.RespServer;
+import dev.dunlin.node.client.TurnReplies;
+import dev.dunlin.node.cluster.SlotHandOver;
+import dev.dunlin.node.command.Args;
+import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.CommandRunner;
+import dev.dunlin.node.command.CommandTable;
+import dev.dunlin.node.command.KeyspaceStats;
+import dev.dunlin.node.command.LogWriter;
+import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.Revocation;
+import dev.dunlin.node.config.BufferShares;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.NetworkDirectives;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.durability.ReplyBarrier;
+import dev.dunlin.node.health.HttpPort;
+import dev.dunlin.node.health.NodeHealth;
+import dev.dunlin.node.heap.HeapAccount;
+import dev.dunlin.node.keyspace.KeySlot;
+import dev.dunlin.node.keyspace.Keyspace;
+import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.loop.Transport;
+import dev.dunlin.node.migration.ArrivedKeys;
+import dev.dunlin.node.migration.ClusterSide;
+import dev.dunlin.node.migration.KeyMigrator;
+import dev.dunlin.node.migration.SlotMoves;
+import dev.dunlin.node.network.Network;
+import dev.dunlin.node.observe.Observation;
+import dev.dunlin.node.offheap.Allocator;
+import dev.dunlin.node.offheap.DebugAllocator;
+import dev.dunlin.node.offheap.SlabAllocator;
+import dev.dunlin.node.persistence.AofBases;
+import dev.dunlin.node.persistence.AofStart;
+import dev.dunlin.node.persistence.AppendOnlyFile;
+import dev.dunlin.node.persistence.DumpSaver;
+import dev.dunlin.node.persistence.LoadProgress;
+import dev.dunlin.node.persistence.Snapshots;
+import dev.dunlin.node.persistence.StartUp;
+import dev.dunlin.node.persistence.aof.Disk;
+import dev.dunlin.node.pubsub.PubSub;
+import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.replication.ReplicationConfig;
+import dev.dunlin.node.replication.ReplicationLog;
+import dev.dunlin.node.resp.ReplyWriter;
+import dev.dunlin.node.tracking.Tracking;
+import dev.dunlin.node.upkeep.Defragmentation;
+import dev.dunlin.node.upkeep.ExpiryAndReclaim;
+import dev.dunlin.node.upkeep.MemoryLimit;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.Deque;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Creates the parts of one node and connects them. [Node] starts and closes them.
+///
+/// The order of creation matters: a part gets the earlier parts directly, and the later ones only through callbacks. It is also the order
+/// in which the parts are notified of changed settings.
+///
+/// Thread: created by the thread that starts the node. Each part says which thread owns it.
+final class NodeParts {
+    // Threads, clocks and settings
+    final Settings settings;
+    final HotSettings hotSettings;
+    final boolean clustered;
+    final InstantSource wallClock;
+    final NodeLoop loop;
+    final ExecutorService background;
+    private final Transport transport;
+    private final EventLoopGroup group;
+    private final SecureRandom random = new SecureRandom();
+
+    // Keys and commands
+    final NodeServices services = new WiredServices(this);
+    final NodePolicy policy = new NodePolicy(this);
+    final KeyspaceStats stats = new KeyspaceStats();
+    final HeapAccount heap = HeapAccount.ofNode();
+    final CommandTable commands = new CommandTable(Families.all());
+    final Observation observation;
+    final Keyspace keyspace;
+    final PubSub pubSub;
+    final Tracking tracking;
+    final CommandContext context;
+    final NodeGuards guards;
+    final CommandRunner runner;
+    private final ReplicationLog log;
+    private final LogWriter writeLog;
+
+    // Replication, migration and the cluster
+    final Snapshots snapshots;
+    final ReplicatedDataSet dataSet;
+    final Replication replication;
+    final KeyMigrator migrator;
+    final SlotMoves slotMoves;
+    final ClusterOrders clusterOrders;
+    final ClusterSeat seat;
+
+    // Memory
+    final ExpiryAndReclaim expiryAndReclaim;
+    final ClientMemory clientMemory;
+    final MemoryLimit memoryLimit;
+    final Defragmentation defragmentation;
+
+    // Files
+    final LoadProgress loadProgress = new LoadProgress();
+    final AppendOnlyFile appendOnly;
+    final DumpSaver persistence;
+    final StartUp startUp;
+
+    /// Whether there are files to load before the node serves.
+    final boolean hasData;
+
+    // Clients
+    final HeldClients held = new HeldClients();
+    final ClientRegistry clients;
+    final Network network;
+    final BusyClients busyClients;
+    final RespServer server;
+    private final TurnReplies replies;
+
+    // Health and shutdown
+    final NodeHealth health;
+    final @Nullable HttpPort http;
+    final NodeShutdown shutdown;
+    final StallWatch stallWatch;
+
+    /// @param stop ends the node; any thread
+    /// @param onShutDown called when SHUTDOWN has ended the node's work
+    /// @param undo receives the steps that release what was created, in the order in which they must run if the start fails
+    NodeParts(
+            Settings settings,
+            Disk disk,
+            InstantSource wallClock,
+            Runnable stop,
+            Runnable onShutDown,
+            Deque<Runnable> undo)
+            throws IOException {
+        this.settings = settings;
+        this.wallClock = wallClock;
+        for (Settings.Renaming renaming : settings.renamings()) {
+            commands.rename(renaming);
+        }
+        hotSettings = new HotSettings(settings);
+        transport = Transport.choose(settings.get(Directives.IO_TRANSPORT));
+        group = transport.singleThread("node-" + NetworkDirectives.mainPort(settings));
+        loop = new NodeLoop(group.next(), wallClock::millis);
+        background = loop.newBackground();
+        undo.add(this::endThreads);
+
+        clustered = settings.get(Directives.CLUSTER_ENABLED);
+        observation = new Observation(transport.label(), loop.steadyMs(), random, heap);
+        keyspace = newKeyspace();
+        undo.add(keyspace::close);
+        keyspace.access().time(loop.steadyMs());
+        pubSub = newPubSub();
+        tracking = newTracking();
+        context = CommandContext.create(keyspace, services);
+        clients = new ClientRegistry(this::clientGone, heap);
+        clients.onCertified(context.access()::logInCertified);
+        new SecretFiles(loop, settings, background).start(context.access().sources());
+        network = new Network(loop, transport, settings, this::isUnprotected, background);
+        guards = new NodeGuards(hotSettings, policy);
+        log = new ReplicationLog(ReplicationLog.CHUNK_BYTES, replicationConfig().backlogBytes());
+        writeLog = new LogWriter(log);
+        runner = new CommandRunner(commands, context, guards, writeLog);
+        loop.onBroken(() -> {
+            log.abandon();
+            clients.close();
+            stop.run();
+        });
+
+        snapshots = new Snapshots(loop, keyspace, BufferShares.ofProcess().snapshotBytes());
+        dataSet = newDataSet();
+        replication = newReplication();
+        settings.onChange(
+                () -> replication.configure(replicationConfig()), ReplicationSettings.ALL);
+        context.access().users().onChange(changed -> Revocation.enforce(context, changed));
+        ArrivedKeys arrivedKeys = newArrivedKeys();
+        migrator = new KeyMigrator(loop, network::toPeer, arrivedKeys);
+        slotMoves = newSlotMoves(arrivedKeys);
+
+        expiryAndReclaim = newExpiryAndReclaim();
+        clientMemory = newClientMemory();
+        memoryLimit = newMemoryLimit();
+        defragmentation =
+                new Defragmentation(loop, settings, keyspace, stats, observation.latency());
+
+        clusterOrders = newClusterOrders(stop);
+        seat = new ClusterSeat(loop, settings, network, guards, clusterOrders, background);
+        appendOnly = newAppendOnlyFile(disk);
+        log.onRoom(() -> offer(this::retryHeld));
+        dataSet.watch(appendOnly);
+
+        var barrier = new ReplyBarrier(guards, appendOnly, log::offset);
+        replies = new TurnReplies(loop, barrier, replication::endOfTurn, clientMemory::enforce);
+        busyClients = new BusyClients(loop, runner, newArgs(), hotSettings, replies, clientMemory);
+        CommandProcessor processor = newProcessor(barrier);
+
+        Files.createDirectories(Path.of(settings.get(Directives.DIR)));
+        startUp = newStartUp();
+        hasData = startUp.hasData();
+        if (!hasData) {
+            loadProgress.started();
+        }
+        persistence = newDumpSaver();
+        shutdown = newShutdown(onShutDown, stop);
+        stallWatch = new StallWatch(StallWatch.POLL_MS, loop::idleMs, persistence::savedBytes);
+
+        server = new RespServer(loop, transport, settings, network, clients, processor, stats);
+        undo.addFirst(server::close);
+        health = new NodeHealth(loop::idleMs);
+        http = Endpoints.open(transport, loop, context, health, network::certificates);
+        if (http != null) {
+            undo.addFirst(http::close);
+        }
+    }
+
+    private Keyspace newKeyspace() {
+        return new Keyspace(
+                allocator(),
+                settings.get(clustered ? Directives.CLUSTER_DATABASES : Directives.DATABASES),
+                clustered ? KeySlot.COUNT : 1,
+                random.nextLong());
+    }
+
+    /// The debug allocator costs several times as much, so only tests and fuzzing turn it on.
+    private static Allocator allocator() {
+        SlabAllocator slabs =
+                SlabAllocator.create(
+                        Long.getLong("dunlin.regionBytes", SlabAllocator.REGION_BYTES_MAX));
+        return Boolean.getBoolean("dunlin.debugAllocator") ? new DebugAllocator(slabs) : slabs;
+    }
+
+    private PubSub newPubSub() {
+        return new PubSub(
+                loop::submit,
+                PooledByteBufAllocator.DEFAULT,
+                BufferShares.ofProcess().clientBytes() / 2);
+    }
+
+    private Tracking newTracking() {
+        var created = new Tracking(loop::submit, heap);
+        Runnable configure =
+                () -> created.keysMax(settings.get(Directives.TRACKING_TABLE_MAX_KEYS));
+        configure.run();
+        settings.onChange(configure, Directives.TRACKING_TABLE_MAX_KEYS);
+        return created;
+    }
+
+    private Args newArgs() {
+        return new Args(keyspace.index(), clustered);
+    }
+
+    private ReplicatedDataSet newDataSet() {
+        return new ReplicatedDataSet(
+                loop,
+                settings,
+                keyspace,
+                snapshots,
+                loadProgress,
+                runner,
+                context.values(),
+                background,
+                new RoleListener(this));
+    }
+
+    private Replication newReplication() {
+        return new Replication(
+                replicationConfig(), log, dataSet, loop.eventLoop(), network::toPrimary, random);
+    }
+
+    private ReplicationConfig replicationConfig() {
+        return ReplicationSettings.read(settings);
+    }
+
+    private ArrivedKeys newArrivedKeys() {
+        return new ArrivedKeys(
+                keyspace,
+                context,
+                writeLog,
+                policy::mayChangeByItself,
+                replication::endOfTurn,
+                this::retryHeld);
+    }
+
+    private SlotMoves newSlotMoves(ArrivedKeys arrivedKeys) {
+        return new SlotMoves(
+                loop,
+                network::toPeer,
+                settings,
+                context,
+                writeLog,
+                replication,
+                arrivedKeys,
+                new ClusterSide(services::cluster, policy::mayChangeByItself),
+                this::retryHeld,
+                random);
+    }
+
+    private ExpiryAndReclaim newExpiryAndReclaim() {
+        return new ExpiryAndReclaim(
+                loop, settings, keyspace, runner, observation.latency(), replication::endOfTurn);
+    }
+
+    private ClientMemory newClientMemory() {
+        return new ClientMemory(
+                clients,
+                settings,
+                BufferShares.ofProcess().clientBytes(),
+                stats,
+                loop::steadyMs,
+                heap);
+    }
+
+    private MemoryLimit newMemoryLimit() {
+        return new MemoryLimit(
+                loop,
+                settings,
+                keyspace,
+                runner,
+                log,
+                clientMemory,
+                policy::mayEvict,
+                slotMoves::dropCopies,
+                replication::endOfTurn);
+    }
+
+    private ClusterOrders newClusterOrders(Runnable stop) {
+        return new ClusterOrders(
+                loop,
+                keyspace,
+                replication,
+                guards,
+                pubSub,
+                tracking,
+                slotMoves,
+                dataSet::flush,
+                this::retryHeld,
+                stop);
+    }
+
+    private AppendOnlyFile newAppendOnlyFile(Disk disk) {
+        var start =
+                new AofStart(
+                        loop,
+                        settings,
+                        keyspace,
+                        context::values,
+                        () -> new ReplayedCommands(commands, runner, writeLog, newArgs()),
+                        loadProgress,
+                        background);
+        var bases = new AofBases(loop, settings, keyspace, snapshots, replication::cut, background);
+        return new AppendOnlyFile(
+                loop,
+                settings,
+                replication,
+                snapshots,
+                loadProgress,
+                disk,
+                start,
+                bases,
+                background,
+                this::retryHeld);
+    }
+
+    private CommandProcessor newProcessor(ReplyBarrier barrier) {
+        return new CommandProcessor(
+                loop,
+                commands,
+                runner,
+                newArgs(),
+                stats,
+                hotSettings,
+                new ReplyWriter(PooledByteBufAllocator.DEFAULT, clientMemory::require),
+                held,
+                replies,
+                barrier,
+                clientMemory,
+                busyClients);
+    }
+
+    private StartUp newStartUp() {
+        return new StartUp(
+                loop, settings, keyspace, context::values, loadProgress, appendOnly, background);
+    }
+
+    private DumpSaver newDumpSaver() {
+        return new DumpSaver(
+                loop,
+                settings,
+                keyspace,
+                snapshots,
+                loadProgress,
+                replication,
+                context::dirty,
+                background,
+                context::values,
+                clientMemory::ranOut,
+                NetworkDirectives.mainPort(settings));
+    }
+
+    private NodeShutdown newShutdown(Runnable onShutDown, Runnable stop) {
+        var handOver = new SlotHandOver(loop, network::toPeer, settings, replication, seat::member);
+        return new NodeShutdown(
+                loop,
+                settings,
+                guards,
+                this::retryHeld,
+                replication,
+                persistence,
+                appendOnly,
+                handOver,
+                onShutDown,
+                this::isolate,
+                stop);
+    }
+
+    // Callbacks that concern several parts
+
+    private boolean isUnprotected() {
+        return !context.access().users().requiresAuthentication();
+    }
+
+    /// Runs `task` on the loop, unless the node has been closed. Any thread.
+    void offer(Runnable task) {
+        loop.offer(() -> {
+            loop.turn();
+            task.run();
+        });
+    }
+
+    /// Tries held commands and replies again, because something changed that they may be waiting for.
+    void retryHeld() {
+        if (guards.mayServe() || !guards.mayRecover()) {
+            stats.leaseWaits.end(loop.steadyMs());
+        }
+        replies.retry();
+        held.retry();
+    }
+
+    private void clientGone(Client client) {
+        context.clientGone(client);
+        slotMoves.clientGone(client);
+        client.gone();
+        var blocked = client.blocked();
+        if (blocked != null) {
+            blocked.cancel();
+        }
+    }
+
+    /// Keeps a data set that holds half a script from reaching clients, files and other nodes, until the node is closed.
+    private void isolate() {
+        replication.log().abandon();
+        snapshots.forbid();
+        slotMoves.close();
+        clients.close();
+    }
+
+    void endThreads() {
+        group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+        background.shutdownNow();
+    }
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import dev.dunlin.node.command.Args;
+import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.Command;
+import dev.dunlin.node.command.KeyRouting;
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.replication.Failover;
+import dev.dunlin.node.replication.LinkState;
+import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.resp.RespError;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// What the node may do in its present state: expire keys, evict them, accept writes. The answers combine the role, pauses, loading, the
+/// disk and memory.
+///
+/// Thread: called on the node's loop.
+final class NodePolicy implements NodeState {
+    private final KeyRouting routing = new KeyRouting();
+    private final NodeParts parts;
+
+    NodePolicy(NodeParts parts) {
+        this.parts = parts;
+    }
+
+    boolean mayExpire() {
+        return mayChangeByItself() && !parts.settings.get(Directives.IMPORT_MODE);
+    }
+
+    boolean importsData() {
+        return parts.settings.get(Directives.IMPORT_MODE) && !parts.replication.isReplica();
+    }
+
+    boolean isWritableReplica() {
+        return parts.replication.isReplica() && !parts.hotSettings.replicaReadOnly();
+    }
+
+    /// {@return whether the node may change its data without a command of a client or of its primary}
+    boolean mayChangeByItself() {
+        return !parts.replication.isReplica()
+                && !parts.guards.isPaused(parts.loop.steadyMs())
+                && !parts.loadProgress.isLoading();
+    }
+
+    boolean mayEvict() {
+        return !parts.loadProgress.isLoading()
+                && !parts.guards.isPaused(parts.loop.steadyMs())
+                && !(parts.replication.isReplica()
+                        && parts.settings.get(Directives.REPLICA_IGNORE_MAX_MEMORY));
+    }
+
+    @Override
+    public boolean isReplica() {
+        return parts.replication.isReplica();
+    }
+
+    @Override
+    public Optional<Replication.Primary> primary() {
+        return parts.clustered ? Optional.empty() : parts.replication.primary();
+    }
+
+    @Override
+    public boolean isHandingOver() {
+        return parts.replication.failoverState() == Failover.State.IN_PROGRESS;
+    }
+
+    @Override
+    public boolean enoughReplicas() {
+        return isReplica()
+                || parts.replication
+                        .acks()
+                        .enoughForWrite(
+                                parts.hotSettings.replicasToWriteMin(),
+                                parts.hotSettings.replicasLagMaxSeconds(),
+                                parts.loop.steadyMs());
+    }
+
+    @Override
+    public boolean isDataCurrent() {
+        return !isReplica() || parts.replication.linkState() == LinkState.CONNECTED;
+    }
+
+    @Override
+    public boolean isLoading() {
+        // Before it has joined its cluster, a node does not know where keys belong.
+        return parts.loadProgress.isLoading() || (parts.clustered && parts.seat.member() == null);
+    }
+
+    @Override
+    public @Nullable RespError writeError() {
+        RespError error = parts.persistence.writeError();
+        return error != null ? error : parts.appendOnly.refusal();
+    }
+
+    @Override
+    public boolean holdsWrites() {
+        return parts.appendOnly.holdsWrites()
+                || parts.replication.log().holdsWrites()
+                || parts.snapshots.holdsWrites();
+    }
+
+    @Override
+    public boolean makeRoom() {
+        return parts.memoryLimit.makeRoom();
+    }
+
+    @Override
+    public boolean wasRefusedForMemory(Client client) {
+        return parts.slotMoves.wasRefusedForMemory(client);
+    }
+
+    @Override
+    public boolean touchesKeysUnderWay(Client client, Command command, Args args) {
+        return (parts.migrator.isSending()
+                        && routing.mayUse(
+                                parts.context,
+                                client,
+                                command,
+                                args,
+                                (database, its, key) ->
+                                        parts.migrator.isSending(database, its.copy(key))))
+                || parts.slotMoves.holds(client, command, args);
+    }
+}

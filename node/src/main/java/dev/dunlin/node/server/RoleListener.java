@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import dev.dunlin.node.command.Client;
+import dev.dunlin.node.replication.LinkState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Passes changes of the node's replication role, and of its link to the primary, on to the parts that depend on them.
+///
+/// Thread: called on the node's loop.
+final class RoleListener implements ReplicatedDataSet.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+
+    private final NodeParts parts;
+
+    RoleListener(NodeParts parts) {
+        this.parts = parts;
+    }
+
+    @Override
+    public void roleChanged(boolean primary) {
+        LOG.info("role changed role={}", primary ? "primary" : "replica");
+        parts.context.forgetReplicaKeys();
+        parts.migrator.roleChanged();
+        parts.slotMoves.roleChanged();
+        if (!primary) {
+            parts.clients.endWaitsForPrimary(parts.guards::redirect);
+        }
+    }
+
+    @Override
+    public void pauseWrites(boolean paused) {
+        parts.guards.pauseWrites(paused ? Long.MAX_VALUE : 0);
+        if (!paused) {
+            // Not in the middle of a batch of commands.
+            parts.loop.submit(parts.held::retry);
+        }
+    }
+
+    @Override
+    public void dataSetGoes() {
+        parts.persistence.cancelSave();
+        parts.tracking.flushed();
+        parts.context.forgetReplicaKeys();
+    }
+
+    @Override
+    public void linkChanged(LinkState state) {
+        if (state == LinkState.CONNECTED) {
+            var primary =
+                    new Client(
+                            parts.clients.nextId(),
+                            new PrimaryLink(parts.replication),
+                            parts.loop.steadyMs(),
+                            true);
+
+            parts.dataSet.primary(primary);
+        }
+        parts.clusterOrders.report();
+    }
+}

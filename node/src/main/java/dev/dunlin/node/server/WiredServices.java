@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.command.Client;
+import dev.dunlin.node.command.CommandTable;
+import dev.dunlin.node.command.KeyspaceStats;
+import dev.dunlin.node.command.Migrator;
+import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.Shutdown;
+import dev.dunlin.node.command.SlotMigrations;
+import dev.dunlin.node.config.Settings;
+import dev.dunlin.node.heap.HeapAccount;
+import dev.dunlin.node.loop.Timer;
+import dev.dunlin.node.observe.Observation;
+import dev.dunlin.node.persistence.api.AppendOnly;
+import dev.dunlin.node.persistence.api.Persistence;
+import dev.dunlin.node.pubsub.PubSub;
+import dev.dunlin.node.replication.LinkState;
+import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.tracking.Tracking;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The parts of a running node, as commands see them.
+///
+/// Thread: called on the node's loop.
+final class WiredServices implements NodeServices {
+    private final NodeParts parts;
+
+    WiredServices(NodeParts parts) {
+        this.parts = parts;
+    }
+
+    @Override
+    public HeapAccount heap() {
+        return parts.heap;
+    }
+
+    @Override
+    public long steadyMs() {
+        return parts.loop.steadyMs();
+    }
+
+    @Override
+    public Instant exactTime() {
+        return parts.wallClock.instant();
+    }
+
+    @Override
+    public Timer after(long delayMs, Runnable task) {
+        return parts.loop.timer(delayMs, task);
+    }
+
+    @Override
+    public void stillWorking() {
+        parts.loop.turn();
+    }
+
+    @Override
+    public void serveOthers() {
+        parts.busyClients.serve();
+    }
+
+    @Override
+    public void othersServed() {
+        parts.busyClients.end();
+    }
+
+    @Override
+    public PubSub pubSub() {
+        return parts.pubSub;
+    }
+
+    @Override
+    public Tracking tracking() {
+        return parts.tracking;
+    }
+
+    @Override
+    public Shutdown shutdown() {
+        return parts.shutdown;
+    }
+
+    @Override
+    public void purgeMemory() {
+        parts.defragmentation.purge();
+    }
+
+    @Override
+    public int port() {
+        return parts.server.port();
+    }
+
+    @Override
+    public boolean isLoading() {
+        return parts.loadProgress.isLoading();
+    }
+
+    @Override
+    public AppendOnly appendOnly() {
+        return parts.appendOnly;
+    }
+
+    @Override
+    public Persistence persistence() {
+        return parts.persistence;
+    }
+
+    @Override
+    public Observation observation() {
+        return parts.observation;
+    }
+
+    @Override
+    public KeyspaceStats stats() {
+        return parts.stats;
+    }
+
+    @Override
+    public boolean clusterEnabled() {
+        return parts.clustered;
+    }
+
+    @Override
+    public @Nullable ClusterMember cluster() {
+        return parts.seat.member();
+    }
+
+    @Override
+    public Replication replication() {
+        return parts.replication;
+    }
+
+    @Override
+    public Migrator migrator() {
+        return parts.migrator;
+    }
+
+    @Override
+    public SlotMigrations slotMigrations() {
+        return parts.slotMoves;
+    }
+
+    @Override
+    public boolean hasRoomForMigratedKey(long payloadBytes) {
+        return parts.memoryLimit.hasRoomForMigratedKey(payloadBytes);
+    }
+
+    @Override
+    public Collection<Client> clients() {
+        if (parts.replication.linkState() != LinkState.CONNECTED) {
+            return parts.clients.all();
+        }
+        List<Client> all = new ArrayList<>(parts.clients.all());
+        all.add(parts.dataSet.primary());
+        return all;
+    }
+
+    @Override
+    public void pauseClients(long untilMs, boolean onlyWrites) {
+        parts.guards.pauseClients(untilMs, onlyWrites, parts.loop.steadyMs());
+    }
+
+    @Override
+    public void unpauseClients() {
+        parts.guards.unpauseClients();
+        // Not before the current batch is done: another client's commands
+        // must not run in the middle of it.
+        parts.loop.submit(() -> {
+            parts.loop.turn();
+            parts.retryHeld();
+        });
+    }
+
+    @Override
+    public CommandTable commands() {
+        return parts.commands;
+    }
+
+    @Override
+    public Settings settings() {
+        return parts.settings;
+    }
+
+    @Override
+    public boolean mayExpire() {
+        return parts.policy.mayExpire();
+    }
+
+    @Override
+    public boolean importsData() {
+        return parts.policy.importsData();
+    }
+
+    @Override
+    public boolean isWritableReplica() {
+        return parts.policy.isWritableReplica();
+    }
+}
