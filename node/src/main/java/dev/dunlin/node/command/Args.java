@@ -182,7 +182,7 @@ public final class Args implements Requests.Binder, Texts {
 
     /// {@return a copy of the argument's bytes}
     public byte[] copy(int argument) {
-        return CommandContext.copy(address(argument), bytes(argument));
+        return HeapRoom.copy(address(argument), bytes(argument));
     }
 
     /// {@return the argument as text}
@@ -195,7 +195,7 @@ public final class Args implements Requests.Binder, Texts {
     public String bytesAsText(int argument, int bytesMax) {
         int length = Math.min(bytes(argument), bytesMax);
         HeapRoom.require((long) TEXT_COPIES * length);
-        return new String(CommandContext.copy(address(argument), length), ISO_8859_1);
+        return new String(HeapRoom.copy(address(argument), length), ISO_8859_1);
     }
 
     /// {@return copies of all arguments}

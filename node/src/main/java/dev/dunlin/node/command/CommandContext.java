@@ -1,35 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
-import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
-import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.persistence.rdb.RdbEncoder;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.tracking.Tracker;
-import dev.dunlin.node.tracking.Tracking;
 import dev.dunlin.node.value.Values;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// What a handler works with: the client that sent the command, its database, the time, and what the command changes.
+/// What a handler works with: the client that sent the command, its database, the time, and the methods that look up and change keys.
 ///
-/// One context serves all commands of a node, one after the other. It also has the rules for looking up a key: an expired key
-/// does not exist for clients. A primary deletes it and logs that; a replica hides it until its primary's deletion arrives.
+/// One context serves all commands of a node, one after the other. [KeyFinder] has the expiry rules of lookups. [ChangeListeners] passes
+/// each change on.
 ///
 /// Thread: owned by the node's loop.
 public final class CommandContext {
@@ -37,10 +30,6 @@ public final class CommandContext {
     public static final int MISSING = Allocator.NULL;
 
     public static final byte[] DEL = "DEL".getBytes(StandardCharsets.UTF_8);
-
-    static final byte[] UNLINK = "UNLINK".getBytes(StandardCharsets.UTF_8);
-
-    private static final byte[] NO_BYTES = {};
 
     private static final int SHORT_NAME_BYTES = 1024;
     private static final RespError LOG_TOO_LONG =
@@ -51,11 +40,11 @@ public final class CommandContext {
     private final NodeServices services;
     private final AccessControl access;
     private final KeyspaceStats stats;
-    private final Watches watches = new Watches();
-    private final KeyWaiters blockedKeys;
+    private final KeyFinder finder;
+    private final ChangeListeners listeners;
+    private final ImplicitDeletes deletes;
+    private final BusyScript busyScript = new BusyScript();
     private final Monitors monitors;
-    private final KeyEvents events;
-    private final Tracking tracking;
     private final Effects effects = new Effects();
     private final RandomGenerator random = new SplittableRandom();
     private final Values values;
@@ -76,28 +65,8 @@ public final class CommandContext {
     /// Changes since the node's start. A command that has raised this number is logged.
     private long dirty;
 
-    /// The event of the running command's next changes; see [KeyEvents].
-    private String event = KeyEvents.NONE;
-
     /// Whether the running command is one that changes data.
     private boolean writing;
-
-    /// Who has to hear of changes, because slots are being moved; null when none is.
-    private @Nullable KeyChanges keyChanges;
-
-    /// Whether the running command has changed something without naming the key.
-    private boolean changedUnnamed;
-
-    /// Whether the running command tells of keys that it has not found.
-    private boolean tellsMisses;
-
-    /// How many keys the database had when the last event was told.
-    private long keysBefore;
-
-    /// What other clients are told while a script takes too long; null if none does.
-    private @Nullable RespError busyError;
-
-    private boolean halfWritten;
 
     private CommandContext(Keyspace keyspace, NodeServices services, Client nobody) {
         this.keyspace = keyspace;
@@ -108,11 +77,12 @@ public final class CommandContext {
         this.database = keyspace.database(0);
         this.values = new Values(keyspace);
         this.spareArgs = new Args(keyspace.index(), services.clusterEnabled());
-        this.tracking = services.tracking();
+
         this.monitors = new Monitors(services.pubSub());
         this.replicaKeys = new ReplicaKeys(this, System::nanoTime, services.heap().open());
-        this.events = new KeyEvents(services.pubSub(), services.settings());
-        this.blockedKeys = new KeyWaiters(new Args(keyspace.index(), services.clusterEnabled()));
+        this.listeners = new ChangeListeners(this);
+        this.deletes = new ImplicitDeletes(this, listeners);
+        this.finder = new KeyFinder(this);
     }
 
     /// Creates a context that no client has used yet.
@@ -152,144 +122,25 @@ public final class CommandContext {
     }
 
     /// {@return the keys that clients have written on this replica}
-    ReplicaKeys replicaKeys() {
+    public ReplicaKeys replicaKeys() {
         return replicaKeys;
-    }
-
-    /// {@return how many keys this replica deletes by itself when they expire}
-    public int replicaKeysTracked() {
-        return replicaKeys.size();
-    }
-
-    /// Called when the node's role changes, and when its data set is about to be replaced by the primary's.
-    public void forgetReplicaKeys() {
-        replicaKeys.clear();
     }
 
     /// Called before a command runs.
     void starting(Command command) {
-        event = command.event();
         writing = command.has(Flag.WRITE);
-        if (events.isOn()) {
-            keysBefore = database.size();
-            tellsMisses = KeyEvents.tellsMisses(command.name());
-        }
+        listeners.starting(command);
+    }
+
+    /// {@return whether the running command is one that changes data}
+    boolean isWriting() {
+        return writing;
     }
 
     /// Names the event of the changes that follow, if it is not the usual one of the running command. An empty name is for changes
     /// that are part of another one.
     public void event(String name) {
-        event = name;
-    }
-
-    /// {@return whether anybody wants to know which keys change}
-    boolean isChangeOfInterest() {
-        return !watches.isEmpty()
-                || !blockedKeys.isEmpty()
-                || !tracking.isEmpty()
-                || events.isOn()
-                || keyChanges != null;
-    }
-
-    /// Tells those who may have read a key, or are copying it, that it has changed without a command, or has left the node.
-    public void forgetRead(int inDatabase, byte[] key) {
-        if (!tracking.isEmpty()) {
-            tracking.changed(key);
-        }
-        KeyChanges listener = keyChanges;
-        if (listener != null && listener.concerns(Slot.ofKey(key))) {
-            listener.changed(inDatabase, key);
-        }
-    }
-
-    /// Sets who hears of changes to keys from now on, or null.
-    public void listener(@Nullable KeyChanges listener) {
-        keyChanges = listener;
-    }
-
-    /// Tells that databases have been emptied.
-    public void emptied() {
-        tracking.flushed();
-        KeyChanges listener = keyChanges;
-        if (listener != null) {
-            listener.emptied();
-        }
-        if (services.clusterEnabled()) {
-            services.slotMigrations().emptied();
-        }
-    }
-
-    /// Called after a command has run. Some, such as XACK, change a value but do not count as changing the key, so that nobody who
-    /// watches it is told. For a copy of the key they matter like all others.
-    void ended(Command command, Args args) {
-        KeyChanges listener = keyChanges;
-        if (listener != null && changedUnnamed) {
-            command.forEachKey(args, key -> copyIsOld(listener, database, args, key));
-        }
-        changedUnnamed = false;
-    }
-
-    private static void copyIsOld(KeyChanges listener, Database db, Args args, int argument) {
-        if (listener.concerns(args.slot(argument))) {
-            listener.changed(db.number(), args.copy(argument));
-        }
-    }
-
-    /// Ends CLIENT TRACKING.
-    public void stopTracking(Client of) {
-        Tracker tracker = of.tracker();
-        if (tracker != null) {
-            tracking.stop(tracker);
-            of.tracker(null);
-        }
-    }
-
-    /// Remembers which keys a client has read.
-    void track(Command command, Args args) {
-        Tracker tracker = client.tracker();
-        if (tracker != null && command.has(Flag.READONLY) && tracker.remembers()) {
-            command.forEachKey(
-                    args,
-                    key -> {
-                        if (HeapBudget.hasRoom(args.bytes(key))) {
-                            tracking.read(tracker, args.copy(key));
-                        } else {
-                            tracking.invalidateAll(tracker);
-                        }
-                    });
-        }
-    }
-
-    /// Tells that a key is new which may have replaced another one, so that there are not more keys than before.
-    public void tellOfNew(Database db, Args args, int argument) {
-        if (events.isOn()) {
-            events.tell(KeyEvents.NEW, db, args.address(argument), args.bytes(argument));
-            keysBefore = database.size();
-        }
-    }
-
-    /// Tells those who want to know what has happened to a key, in addition to what [#changed] tells.
-    public void tell(String name, Args args, int argument) {
-        if (events.isOn()) {
-            events.tell(name, database, args.address(argument), args.bytes(argument));
-        }
-    }
-
-    /// Same, for a key of any database that is not in the arguments.
-    void tell(String name, Database db, byte[] key) {
-        if (events.tells(name)) {
-            NativeCopy.run(key, address -> events.tell(name, db, address, key.length));
-        }
-    }
-
-    private void tellOfChange(Database db, Args args, int argument) {
-        if (db == database) {
-            if (db.size() > keysBefore) {
-                events.tell(KeyEvents.NEW, db, args.address(argument), args.bytes(argument));
-            }
-            keysBefore = db.size();
-        }
-        events.tell(event, db, args.address(argument), args.bytes(argument));
+        listeners.event(name);
     }
 
     /// Switches to the client whose command runs next.
@@ -314,7 +165,6 @@ public final class CommandContext {
         return keyspace;
     }
 
-    /// {@return the node's other parts}
     public AccessControl access() {
         return access;
     }
@@ -328,6 +178,7 @@ public final class CommandContext {
         }
     }
 
+    /// {@return the node's other parts}
     public NodeServices services() {
         return services;
     }
@@ -374,33 +225,6 @@ public final class CommandContext {
         }
     }
 
-    public Watches watches() {
-        return watches;
-    }
-
-    public KeyWaiters blockedKeys() {
-        return blockedKeys;
-    }
-
-    /// Sets what other clients are told while a script takes too long; null when it has ended.
-    public void busy(@Nullable RespError error, boolean scriptHasWritten) {
-        busyError = error;
-        halfWritten = scriptHasWritten;
-    }
-
-    /// {@return whether a script that takes too long has made some of its writes, so that the data set must not be saved}
-    public boolean isHalfWritten() {
-        return halfWritten;
-    }
-
-    public boolean isBusy() {
-        return busyError != null;
-    }
-
-    public @Nullable RespError busyError() {
-        return busyError;
-    }
-
     /// {@return whether the running command may block its client; if not, it must answer as if the timeout had passed}
     public boolean mayBlock() {
         return !inTransaction() && !client.fromPrimary() && !client.isScript();
@@ -408,13 +232,13 @@ public final class CommandContext {
 
     /// Blocks the client. Its command runs again after one of the keys in `wish` has changed. Allowed only if [#mayBlock].
     public void block(Args args, KeyWaiters.Wish wish) {
-        blockedKeys.await(this, QueuedCommand.copyOf(running(), args), wish);
+        listeners.blockedKeys().await(this, QueuedCommand.copyOf(running(), args), wish);
     }
 
     /// Same as [#block(Args, KeyWaiters.Wish)], but the command that runs again is `command`. It is the client's command without
     /// arguments that depend on the time of the call, such as the id `$` of XREAD.
     public void block(byte[][] command, KeyWaiters.Wish wish) {
-        blockedKeys.await(this, QueuedCommand.copyOf(running(), command), wish);
+        listeners.blockedKeys().await(this, QueuedCommand.copyOf(running(), command), wish);
     }
 
     private Command running() {
@@ -426,10 +250,20 @@ public final class CommandContext {
         return services.clusterEnabled() && keyspace.databases() == 1;
     }
 
-    /// {@return whether a key exists, has not expired, and has a value of one of these kinds}
-    boolean holds(KeyName key, IntPredicate kinds) {
-        int ref = findByName(keyspace.database(key.database()), key.name());
-        return ref != MISSING && !isExpired(ref) && kinds.test(Entry.kind(entry(ref)));
+    public KeyFinder finder() {
+        return finder;
+    }
+
+    public ChangeListeners listeners() {
+        return listeners;
+    }
+
+    public ImplicitDeletes deletes() {
+        return deletes;
+    }
+
+    public BusyScript busyScript() {
+        return busyScript;
     }
 
     public Monitors monitors() {
@@ -453,7 +287,7 @@ public final class CommandContext {
 
     /// {@return the entry of a key that will only be read, or [#MISSING]; counts a hit or a miss}
     public int read(Args args, int argument) {
-        int ref = find(database, args, argument);
+        int ref = finder.find(database, args, argument);
         if (ref == MISSING) {
             missed(args, argument);
             return MISSING;
@@ -467,7 +301,7 @@ public final class CommandContext {
 
     /// {@return the entry of a key without noting an access, or [#MISSING]; counts a hit or a miss}
     public int peek(Args args, int argument) {
-        int ref = find(database, args, argument);
+        int ref = finder.find(database, args, argument);
         if (ref == MISSING) {
             missed(args, argument);
         } else {
@@ -478,9 +312,7 @@ public final class CommandContext {
 
     private void missed(Args args, int argument) {
         stats.keyspaceMisses++;
-        if (tellsMisses) {
-            tell(KeyEvents.MISSED, args, argument);
-        }
+        listeners.emitMiss(args, argument);
     }
 
     /// {@return the entry of a key that will be changed, or [#MISSING]}
@@ -490,7 +322,7 @@ public final class CommandContext {
 
     /// {@return the entry of a key of any database that will be changed, or [#MISSING]}
     public int write(Database db, Args args, int argument) {
-        int ref = find(db, args, argument);
+        int ref = finder.find(db, args, argument);
         if (ref != MISSING && !client.noTouch()) {
             touch(ref);
         }
@@ -529,161 +361,6 @@ public final class CommandContext {
         return ref;
     }
 
-    /// {@return whether the entry has an expiry that has passed}
-    public boolean isExpired(int ref) {
-        long entry = entry(ref);
-        return Entry.expires(entry) && unixMs > Entry.expireAtMs(entry);
-    }
-
-    /// {@return whether an entry does not exist for the client, because it has expired}
-    public boolean isHidden(int ref) {
-        return isExpired(ref) && !seesExpired();
-    }
-
-    private int find(Database db, Args args, int argument) {
-        long address = args.address(argument);
-        int bytes = args.bytes(argument);
-        long hashOfKey = args.hash(argument);
-        int slot = args.slot(argument);
-        int ref = db.find(slot, address, bytes, hashOfKey);
-        return ref != MISSING && isExpired(ref) ? expired(db, slot, ref, hashOfKey) : ref;
-    }
-
-    /// Applies the expiry rules to an entry of the client's database that was not found by its key, but by SCAN or RANDOMKEY.
-    ///
-    /// @return the entry when the command may see it, else [#MISSING]
-    public int unlessExpired(int ref) {
-        if (!isExpired(ref)) {
-            return ref;
-        }
-        long entry = entry(ref);
-        long hashOfKey = keyspace.hash(Entry.key(entry), Entry.keyBytes(entry));
-        return expired(database, slotOf(entry), ref, hashOfKey);
-    }
-
-    /// Applies the expiry rules to an entry whose time has passed.
-    ///
-    /// @return the entry when the command may still see it, else [#MISSING]
-    private int expired(Database db, int slot, int ref, long hashOfKey) {
-        if (seesExpired()) {
-            return ref;
-        }
-        if (!mayDeleteExpired()) {
-            return MISSING;
-        }
-        keyspace.limitGarbage();
-        byte[] key =
-                deleteUnasked(db, slot, ref, hashOfKey, effects.listening(), KeyEvents.EXPIRED);
-        stats.expiredKeys++;
-        if (key != null) {
-            effects.before(db.number(), expiryWord(), key);
-        }
-        return MISSING;
-    }
-
-    /// {@return whether what has expired still exists for the client} A primary decides when a key goes; until then its commands see it.
-    /// The same is true of a program that copies a data set here.
-    boolean seesExpired() {
-        return client.fromPrimary() || (client.importSource() && services.importsData());
-    }
-
-    /// {@return whether the running command may delete what has expired} A write does so even while a data set is imported: replicas, which
-    /// get the write too, would apply it to the old value. So does a write of a client on a replica, which would change a value that
-    /// nobody can read.
-    boolean mayDeleteExpired() {
-        return services.mayExpire()
-                || (writing && (services.importsData() || services.isWritableReplica()));
-    }
-
-    /// {@return the name of the command that logs the deletion of an expired key}
-    public byte[] expiryWord() {
-        return services.settings().get(Directives.LAZYFREE_LAZY_EXPIRE) ? UNLINK : DEL;
-    }
-
-    /// {@return the name of the command that logs the deletion of a key by a command that has another purpose}
-    public byte[] deletionWord() {
-        return services.settings().get(Directives.LAZYFREE_LAZY_SERVER_DEL) ? UNLINK : DEL;
-    }
-
-    /// {@return the key that was deleted if `needsKey`, else null}
-    private byte @Nullable [] deleteUnasked(
-            Database db, int slot, int ref, long hashOfKey, boolean needsKey, String why) {
-        byte[] key = null;
-        if (needsKey || isChangeOfInterest()) {
-            key = copy(Entry.key(entry(ref)), Entry.keyBytes(entry(ref)));
-        }
-        db.delete(slot, ref, hashOfKey);
-        if (key != null && events.isOn()) {
-            tell(why, db, key);
-            keysBefore = database.size();
-        }
-        if (key != null) {
-            forgetRead(db.number(), key);
-        }
-        if (key != null && !watches.isEmpty()) {
-            watches.changed(db.number(), key, false);
-        }
-        if (key != null && !blockedKeys.isEmpty()) {
-            blockedKeys.changed(db.number(), key);
-        }
-        return needsKey ? key : null;
-    }
-
-    /// Deletes an entry that [dev.dunlin.node.keyspace.Expiry] has found expired, if it is still in its database.
-    ///
-    /// @return the key that was deleted, or an empty array if not `needsKey`; null
-    /// when the entry was not in its database any more
-    byte @Nullable [] expire(Database db, int ref, boolean needsKey) {
-        long entry = entry(ref);
-        long hashOfKey = keyspace.hash(Entry.key(entry), Entry.keyBytes(entry));
-        int slot = slotOf(entry);
-        // The entries of a dropped slot stay on the list until their memory is reclaimed.
-        if (db.find(slot, Entry.key(entry), Entry.keyBytes(entry), hashOfKey) != ref) {
-            return null;
-        }
-        byte[] key = deleteUnasked(db, slot, ref, hashOfKey, needsKey, KeyEvents.EXPIRED);
-        stats.expiredKeys++;
-        return key == null ? NO_BYTES : key;
-    }
-
-    /// Deletes all keys of a slot.
-    public void flushSlot(int slot) {
-        for (int i = 0; i < keyspace.databases(); i++) {
-            Database db = keyspace.database(i);
-            dirty += db.slotSize(slot);
-            if (isChangeOfInterest()) {
-                deleteEach(db, slot);
-            } else {
-                db.dropSlot(slot);
-            }
-        }
-    }
-
-    /// Takes longer than [Database#dropSlot], but those who wait for changes hear of every key.
-    private void deleteEach(Database db, int slot) {
-        var refs = IntStream.builder();
-        db.forEach(slot, refs::add);
-        refs.build()
-                .forEach(ref -> {
-                    long entry = entry(ref);
-                    long hashOfKey = keyspace.hash(Entry.key(entry), Entry.keyBytes(entry));
-                    deleteUnasked(db, slot, ref, hashOfKey, true, KeyEvents.DELETED);
-                });
-    }
-
-    /// Deletes an entry to make room.
-    ///
-    /// @return its key if `needsKey`, else null
-    byte @Nullable [] evict(Database db, int slot, int ref, long hashOfKey, boolean needsKey) {
-        byte[] key = deleteUnasked(db, slot, ref, hashOfKey, needsKey, KeyEvents.EVICTED);
-        stats.evictedKeys++;
-        return key;
-    }
-
-    private int slotOf(long entry) {
-        return database.slots() == 1 ? 0 : KeySlot.of(Entry.key(entry), Entry.keyBytes(entry));
-    }
-
     /// Notes an access to an entry, even if the client has sent CLIENT NO-TOUCH.
     public void touch(int ref) {
         keyspace.access().touch(entry(ref));
@@ -702,9 +379,7 @@ public final class CommandContext {
         keyspace.limitGarbage();
         database.delete(args.slot(argument), ref, args.hash(argument));
         changed(database, args, argument, changes);
-        if (!event.equals(KeyEvents.DELETED) && !event.equals(KeyEvents.NONE)) {
-            tell(KeyEvents.DELETED, args, argument);
-        }
+        listeners.emitDeleted(args, argument);
     }
 
     /// Deletes the destination key of a command whose result is empty. As in Redis, the key may even have expired.
@@ -716,71 +391,12 @@ public final class CommandContext {
                         args.bytes(argument),
                         args.hash(argument));
         if (old != MISSING) {
-            event = KeyEvents.DELETED;
+            event(KeyEvents.DELETED);
             delete(args, argument, old);
         }
     }
 
-    /// Sets a key to a string value. This replaces an old value of any type, and its expiry unless `keepExpiry`.
-    ///
-    /// @param ref what a lookup of the key returned
-    /// @param expireAtMs Unix time, or [Database#NO_EXPIRY]
-    /// @param keepExpiry keep the old expiry and ignore `expireAtMs`
-    public void setString(
-            Args args,
-            int argument,
-            int ref,
-            long value,
-            int valueBytes,
-            long expireAtMs,
-            boolean keepExpiry) {
-        int slot = args.slot(argument);
-        long hash = args.hash(argument);
-        int target = ref;
-        if (target != MISSING && !ValueKind.isString(Entry.kind(entry(target)))) {
-            long keptMs =
-                    keepExpiry && Entry.expires(entry(target))
-                            ? Entry.expireAtMs(entry(target))
-                            : Database.NO_EXPIRY;
-            int access = Entry.access(entry(target));
-            keyspace.limitGarbage();
-            database.delete(slot, target, hash);
-            target =
-                    database.insert(
-                            slot,
-                            args.address(argument),
-                            args.bytes(argument),
-                            hash,
-                            ValueKind.STRING,
-                            valueBytes,
-                            keepExpiry ? keptMs : expireAtMs);
-            Entry.access(entry(target), access);
-        } else if (target == MISSING) {
-            target =
-                    database.insert(
-                            slot,
-                            args.address(argument),
-                            args.bytes(argument),
-                            hash,
-                            ValueKind.STRING,
-                            valueBytes,
-                            expireAtMs);
-        } else {
-            target = database.resizeValue(slot, target, hash, valueBytes);
-            if (!keepExpiry) {
-                target = database.setExpiry(slot, target, hash, expireAtMs);
-            }
-            Entry.kind(entry(target), ValueKind.STRING);
-        }
-        Memory.copy(value, Entry.value(entry(target)), valueBytes);
-        changed(args, argument);
-        if (!keepExpiry && expireAtMs != Database.NO_EXPIRY) {
-            tell("expire", args, argument);
-        }
-    }
-
-    /// Notes that the key in this argument has changed: the command will be logged, transactions that watch the key will fail,
-    /// and clients that are blocked on it will try again.
+    /// Notes that the key in this argument has changed: the command will be logged, and the [ChangeListeners] are notified.
     public void changed(Args args, int argument) {
         changed(args, argument, 1);
     }
@@ -797,73 +413,19 @@ public final class CommandContext {
         if (services.isWritableReplica() && !client.fromPrimary()) {
             replicaKeys.written(db.number(), args.copy(argument));
         }
-        if (events.isOn()) {
-            tellOfChange(db, args, argument);
-        }
-        if (!tracking.isEmpty()) {
-            tracking.changed(args.copy(argument), client.tracker(), client.isScript());
-        }
-        KeyChanges listener = keyChanges;
-        if (listener != null) {
-            copyIsOld(listener, db, args, argument);
-        }
-        if (!watches.isEmpty()) {
-            boolean exists =
-                    db.find(
-                                    args.slot(argument),
-                                    args.address(argument),
-                                    args.bytes(argument),
-                                    args.hash(argument))
-                            != MISSING;
-            watches.changed(db.number(), args.copy(argument), exists);
-        }
-        wake(db, args, argument);
-    }
-
-    /// Lets clients that are blocked on this key try again, although nothing has changed for transactions that watch it.
-    public void wake(Args args, int argument) {
-        wake(database, args, argument);
-    }
-
-    private void wake(Database db, Args args, int argument) {
-        if (!blockedKeys.isEmpty()) {
-            blockedKeys.changed(db.number(), args.copy(argument));
-        }
+        listeners.changed(db, args, argument);
     }
 
     /// Cleans up after a client that has disconnected or sent RESET: ends its watches, its MONITOR, its transaction and its
     /// subscriptions.
     public void clientGone(Client gone) {
-        watches.unwatch(gone);
+        listeners.watches().unwatch(gone);
         monitors.remove(gone);
         gone.transaction().close();
-        stopTracking(gone);
+        listeners.stopTracking(gone);
         if (gone.hasSubscriber()) {
             services.pubSub().remove(gone.subscriber());
         }
-    }
-
-    /// {@return whether a key exists, expired or not}
-    public boolean exists(Database db, byte[] name) {
-        return findByName(db, name) != MISSING;
-    }
-
-    /// {@return whether a key exists but has expired}
-    public boolean isExpired(Database db, byte[] name) {
-        int ref = findByName(db, name);
-        return ref != MISSING && isExpired(ref);
-    }
-
-    /// {@return the entry of a key, expired or not, or [#MISSING]}
-    public int findByName(Database db, byte[] name) {
-        return NativeCopy.with(
-                name,
-                address ->
-                        db.find(
-                                database.slots() == 1 ? 0 : KeySlot.of(address, name.length),
-                                address,
-                                name.length,
-                                keyspace.hash(address, name.length)));
     }
 
     /// Notes a change that is not about a key in the arguments.
@@ -874,14 +436,11 @@ public final class CommandContext {
     /// Same as [#changed()], but counts as `changes` changes.
     public void changed(long changes) {
         dirty += changes;
-        changedUnnamed = true;
+        listeners.changedUnnamed();
     }
 
-    /// {@return a copy of bytes in native memory}
-    public static byte[] copy(long address, int bytes) {
-        HeapRoom.require(bytes);
-        byte[] copy = new byte[bytes];
-        Memory.copyOut(address, copy, 0, bytes);
-        return copy;
+    /// Counts changes of which the caller has notified the listeners itself.
+    void countChanges(long changes) {
+        dirty += changes;
     }
 }

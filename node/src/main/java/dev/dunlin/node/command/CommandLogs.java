@@ -142,7 +142,7 @@ final class CommandLogs {
         if (bytes <= CommandLog.ARGUMENT_BYTES_MAX) {
             return args.copy(argument);
         }
-        byte[] head = CommandContext.copy(args.address(argument), CommandLog.ARGUMENT_BYTES_MAX);
+        byte[] head = HeapRoom.copy(args.address(argument), CommandLog.ARGUMENT_BYTES_MAX);
         byte[] rest = text("... (" + (bytes - head.length) + " more bytes)");
         byte[] both = Arrays.copyOf(head, head.length + rest.length);
         System.arraycopy(rest, 0, both, head.length, rest.length);

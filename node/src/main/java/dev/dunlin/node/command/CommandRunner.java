@@ -231,8 +231,8 @@ public final class CommandRunner {
         if (client.asking() && !ready.name().equals("asking") && !transaction.isOpen()) {
             client.asking(false);
         }
-        if (ctx.blockedKeys().hasReady() && !inTransaction) {
-            ctx.blockedKeys().serve(ctx, this, unixMs);
+        if (ctx.listeners().blockedKeys().hasReady() && !inTransaction) {
+            ctx.listeners().blockedKeys().serve(ctx, this, unixMs);
         }
         return true;
     }
@@ -295,11 +295,12 @@ public final class CommandRunner {
     /// Looks after clients that are blocked on keys; called at each tick. Serves those whose keys have changed without a command,
     /// because they have expired. Redirects those whose slots this node does not serve any more, and refuses those that have lost the right.
     public void checkBlocked(long unixMs) {
-        if (ctx.blockedKeys().hasReady()) {
-            ctx.blockedKeys().serve(ctx, this, unixMs);
+        if (ctx.listeners().blockedKeys().hasReady()) {
+            ctx.listeners().blockedKeys().serve(ctx, this, unixMs);
         }
-        if (!ctx.blockedKeys().isEmpty()) {
-            ctx.blockedKeys()
+        if (!ctx.listeners().blockedKeys().isEmpty()) {
+            ctx.listeners()
+                    .blockedKeys()
                     .redirect(
                             ctx,
                             unixMs,
@@ -371,10 +372,10 @@ public final class CommandRunner {
             }
             throw e;
         }
-        ctx.ended(command, args);
+        ctx.listeners().ended(command, args);
         try {
             if (client.tracker() != null) {
-                ctx.track(command, args);
+                ctx.listeners().track(command, args);
             }
             timing.ended(client, command, args, alone, startNs, reply, mark, ctx.unixMs());
             if (!again && !ctx.monitors().isEmpty()) {
@@ -399,7 +400,7 @@ public final class CommandRunner {
             boolean remembersKeys = command.has(Flag.WRITE) && ctx.services().isWritableReplica();
             CommandException.check(
                     !heapOverfull && !(remembersKeys && ctx.replicaKeys().isFull()), HeapRoom.FULL);
-            HeapRoom.requireForArguments(command, args, logged, remembersKeys);
+            ArgumentRoom.require(command, args, logged, remembersKeys);
         }
     }
 
@@ -584,8 +585,7 @@ public final class CommandRunner {
 
     private static String quoted(Args args, int argument, int bytesMax) {
         return RespError.quoted(
-                CommandContext.copy(
-                        args.address(argument), Math.min(args.bytes(argument), bytesMax)),
+                HeapRoom.copy(args.address(argument), Math.min(args.bytes(argument), bytesMax)),
                 bytesMax);
     }
 }

@@ -41,12 +41,12 @@ public final class FieldExpiry {
         Database database = ctx.database();
         int slot = args.slot(argument);
         long keyHash = args.hash(argument);
-        if (ctx.seesExpired()) {
+        if (ctx.finder().seesExpired()) {
             return ctx.values().hashes().open(database, slot, ref, keyHash);
         }
         long unixMs = ctx.unixMs();
         int left = ref;
-        if (ctx.mayDeleteExpired() && isDue(ctx, ref, unixMs)) {
+        if (ctx.finder().mayDeleteExpired() && isDue(ctx, ref, unixMs)) {
             var gone = new ArrayList<byte[]>();
             byte[] key = args.copy(argument);
             left = remove(ctx, database, slot, ref, keyHash, unixMs, gone);
@@ -60,7 +60,7 @@ public final class FieldExpiry {
 
     /// {@return a Unix time in milliseconds: the running command does not see fields that expire before it}
     public static long seenAtMs(CommandContext ctx) {
-        return ctx.seesExpired() ? Long.MIN_VALUE : ctx.unixMs();
+        return ctx.finder().seesExpired() ? Long.MIN_VALUE : ctx.unixMs();
     }
 
     /// Same as [#seen], but for a value of any type.
@@ -91,9 +91,8 @@ public final class FieldExpiry {
             long unixMs,
             List<byte[]> gone) {
         long entry = ctx.entry(ref);
-        boolean told = ctx.isChangeOfInterest();
-        byte[] key =
-                told ? CommandContext.copy(Entry.key(entry), Entry.keyBytes(entry)) : new byte[0];
+        boolean told = ctx.listeners().isAnyActive();
+        byte[] key = told ? HeapRoom.copy(Entry.key(entry), Entry.keyBytes(entry)) : new byte[0];
         HashValue hash = ctx.values().hashes().open(database, slot, ref, keyHash);
         ctx.services().stats().expiredFields += hash.removeExpired(unixMs, AT_ONCE, gone::add);
         boolean empty = hash.count() == 0;
@@ -101,13 +100,11 @@ public final class FieldExpiry {
             database.delete(slot, hash.ref(), keyHash);
         }
         if (told) {
-            ctx.tell("hexpired", database, key);
+            ctx.listeners().emit("hexpired", database, key);
             if (empty) {
-                ctx.tell(KeyEvents.DELETED, database, key);
+                ctx.listeners().emit(KeyEvents.DELETED, database, key);
             }
-            ctx.forgetRead(database.number(), key);
-            ctx.watches().changed(database.number(), key, !empty);
-            ctx.blockedKeys().changed(database.number(), key);
+            ctx.listeners().changedImplicitly(database.number(), key, !empty);
         }
         return empty ? CommandContext.MISSING : hash.ref();
     }
@@ -142,7 +139,7 @@ public final class FieldExpiry {
     private static void expireSome(
             CommandContext ctx, Database database, int ref, long unixMs, @Nullable Log log) {
         long entry = ctx.entry(ref);
-        byte[] key = CommandContext.copy(Entry.key(entry), Entry.keyBytes(entry));
+        byte[] key = HeapRoom.copy(Entry.key(entry), Entry.keyBytes(entry));
         long keyHash = ctx.keyspace().hash(Entry.key(entry), key.length);
         int slot = database.slots() == 1 ? 0 : KeySlot.of(Entry.key(entry), key.length);
         // The hashes of a dropped slot are still found here until their memory is reclaimed.

@@ -3,10 +3,10 @@ package dev.dunlin.node.command;
 
 import static dev.dunlin.node.heap.HeapBudget.UNCHECKED_BYTES;
 
+import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.heap.HeapBudget;
+import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.RespError;
-import java.util.Set;
-import java.util.stream.IntStream;
 
 /// Refuses a command that would copy more into the Java heap than there is room for, because a full heap ends the node.
 ///
@@ -23,42 +23,7 @@ public final class HeapRoom {
                     "ERR the Java heap has no room for more state of this client; use fewer keys, or raise DUNLIN_HEAP");
 
     /// What it takes to sort or log an element: an object that refers to it, and places in lists.
-    private static final int ELEMENT_BYTES = 40;
-
-    /// Watches, blocked clients, tracking and the log may each copy a key.
-    private static final int KEY_COPIES = 4;
-
-    /// What a handler may make of each argument: a copy, a text, objects around them, and places in collections.
-    private static final int ARGUMENT_BYTES = 160;
-
-    private static final int ARGUMENT_COPIES = 3;
-
-    /// Commands that keep nothing in the heap for each argument, or count it themselves. All others are assumed to copy every argument.
-    private static final Set<String> STREAMING =
-            Set.of(
-                    ("del unlink exists touch mget mset msetnx hset hmset hmget hdel sadd srem smismember"
-                                    + " lpush rpush lpushx rpushx zadd zrem zmscore pfadd bf.madd bf.mexists"
-                                    + " eval evalsha eval_ro evalsha_ro fcall fcall_ro")
-                            .split(" ", -1));
-
-    /// Commands whose values are copied for the log after they have been stored.
-    private static final Set<String> REWRITTEN =
-            Set.of(
-                    "setex",
-                    "psetex",
-                    "msetex",
-                    "getset",
-                    "xadd",
-                    "geoadd",
-                    "hsetex",
-                    "hgetex",
-                    "hgetdel",
-                    "hincrbyfloat",
-                    "hexpire",
-                    "hpexpire",
-                    "hexpireat",
-                    "hpexpireat",
-                    "hpersist");
+    static final int ELEMENT_BYTES = 40;
 
     private long elements;
     private long uncheckedBytes;
@@ -82,38 +47,17 @@ public final class HeapRoom {
     }
 
     /// Refuses what a client wants to keep until a later command, unless its account has room. The caller then charges the account.
-    public static void requireKept(Client client, long bytes) {
-        CommandException.check(client.heap().hasRoom(bytes), KEPT_FULL);
+    public static void requireKept(HeapAccount account, long bytes) {
+        CommandException.check(account.hasRoom(bytes), KEPT_FULL);
     }
 
-    /// Requires room for all that a command may copy of its arguments. After it has changed something, it is too late to refuse it.
+    /// {@return a copy of bytes in native memory}
     ///
-    /// @param logged whether anybody reads the log
-    /// @param remembersKeys whether the node keeps the name of each key that the command writes
-    static void requireForArguments(
-            Command command, Args args, boolean logged, boolean remembersKeys) {
-        if (remembersKeys || !STREAMING.contains(command.name())) {
-            long bytes = (long) ARGUMENT_BYTES * args.count();
-            for (int i = 0; i < args.count(); i++) {
-                // A longer one is checked when it is copied; most never are.
-                bytes += args.bytes(i) < UNCHECKED_BYTES ? ARGUMENT_COPIES * args.bytes(i) : 0;
-            }
-            require(bytes);
-        }
-        if (command.has(Flag.WRITE)) {
-            requireForLongWrite(command, args, logged);
-        }
-    }
-
-    private static void requireForLongWrite(Command command, Args args, boolean logged) {
-        command.forEachKey(args, key -> require((long) KEY_COPIES * args.bytes(key)));
-        boolean setWithOptions = command.name().equals("set") && args.count() > 3;
-        if (logged && (setWithOptions || REWRITTEN.contains(command.name()))) {
-            require(
-                    UNCHECKED_BYTES
-                            + IntStream.range(0, args.count())
-                                    .mapToLong(i -> (long) ELEMENT_BYTES + args.bytes(i))
-                                    .sum());
-        }
+    /// @throws CommandException unless there is room for it
+    public static byte[] copy(long address, int bytes) {
+        require(bytes);
+        byte[] copy = new byte[bytes];
+        Memory.copyOut(address, copy, 0, bytes);
+        return copy;
     }
 }

@@ -217,6 +217,6 @@ public final class KeyRouting {
                 ctx.keyspace()
                         .database(database)
                         .find(slot, args.address(key), args.bytes(key), args.hash(key));
-        return ref == CommandContext.MISSING || ctx.isExpired(ref);
+        return ref == CommandContext.MISSING || ctx.finder().isExpired(ref);
     }
 }

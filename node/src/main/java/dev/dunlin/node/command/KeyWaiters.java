@@ -185,7 +185,7 @@ public final class KeyWaiters {
             for (Waiter waiter : List.copyOf(byKey.getOrDefault(key, new LinkedHashSet<>()))) {
                 if (waiter.waiting) {
                     ctx.enter(waiter.client, unixMs);
-                    if (ctx.holds(key, waiter.wish.kinds) || waiter.wish.alsoWithoutKey) {
+                    if (ctx.finder().holds(key, waiter.wish.kinds) || waiter.wish.alsoWithoutKey) {
                         retry(runner, waiter);
                     }
                 }

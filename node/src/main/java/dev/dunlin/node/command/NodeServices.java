@@ -93,7 +93,7 @@ public interface NodeServices {
     /// Says that the node is working, for a command that takes long. Otherwise its cluster would take it for dead.
     void stillWorking();
 
-    /// Serves other clients in the middle of a script that takes long. They get [CommandContext#busyError] for most commands.
+    /// Serves other clients in the middle of a script that takes long. They get [BusyScript#error] for most commands.
     void serveOthers();
 
     /// Called when such a script has ended.

@@ -55,24 +55,24 @@ public final class Removals {
 
     private boolean expireEntry(Database database, int ref) {
         boolean listening = log.isActive();
-        byte[] key = ctx.expire(database, ref, listening);
+        byte[] key = ctx.deletes().expire(database, ref, listening);
         if (key == null) {
             return false;
         }
         if (listening) {
-            log.append(database.number(), new byte[][] {ctx.expiryWord(), key});
+            log.append(database.number(), new byte[][] {ctx.deletes().expiryWord(), key});
         }
         return true;
     }
 
     /// Deletes an entry to make room.
     public void evict(Database database, int slot, int ref, long hash) {
-        byte[] key = ctx.evict(database, slot, ref, hash, log.isActive());
+        byte[] key = ctx.deletes().evict(database, slot, ref, hash, log.isActive());
         if (key != null) {
             boolean lazy = ctx.services().settings().get(Directives.LAZYFREE_LAZY_EVICTION);
             log.append(
                     database.number(),
-                    new byte[][] {lazy ? CommandContext.UNLINK : CommandContext.DEL, key});
+                    new byte[][] {lazy ? ImplicitDeletes.UNLINK : CommandContext.DEL, key});
         }
     }
 }

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 /// delete them when they expire. All other keys wait for the primary's deletion. The rule is Redis's.
 ///
 /// Thread: owned by the node's loop.
-final class ReplicaKeys {
+public final class ReplicaKeys {
     /// The clock is read once for so many keys.
     private static final int BATCH = 64;
 
@@ -47,12 +47,12 @@ final class ReplicaKeys {
     }
 
     /// {@return how many keys are remembered}
-    int size() {
+    public int size() {
         return keys.size();
     }
 
     /// Forgets all keys, because the node has become a primary, or its data set is another one.
-    void clear() {
+    public void clear() {
         keys.clear();
         heap.release(heap.bytes());
         full = false;
@@ -77,14 +77,14 @@ final class ReplicaKeys {
 
     private boolean stays(KeyName key, long unixMs) {
         Database database = ctx.keyspace().database(key.database());
-        int ref = ctx.findByName(database, key.name());
+        int ref = ctx.finder().findByName(database, key.name());
         if (ref == CommandContext.MISSING || !Entry.expires(ctx.entry(ref))) {
             return false;
         }
         if (unixMs <= Entry.expireAtMs(ctx.entry(ref))) {
             return true;
         }
-        ctx.expire(database, ref, false);
+        ctx.deletes().expire(database, ref, false);
         return false;
     }
 }

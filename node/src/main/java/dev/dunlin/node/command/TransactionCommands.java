@@ -44,7 +44,7 @@ public final class TransactionCommands {
     /// Drops a client's queued commands and its watches.
     public static void discard(CommandContext ctx, Client client) {
         client.transaction().close();
-        ctx.watches().unwatch(client);
+        ctx.listeners().watches().unwatch(client);
     }
 
     private static void multi(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -76,16 +76,17 @@ public final class TransactionCommands {
             discard(ctx, client);
             throw new CommandException(RespError.execAborted(HeapRoom.FULL));
         }
-        ctx.watches().unwatch(client);
+        ctx.listeners().watches().unwatch(client);
         ctx.runner().runQueued(client, reply);
         // The effects of the queued commands have been logged, so EXEC itself is not.
         ctx.effects().none();
     }
 
     private static boolean watchedKeyHasExpired(CommandContext ctx, Client client) {
-        for (Watches.Watch watch : ctx.watches().of(client)) {
+        for (Watches.Watch watch : ctx.listeners().watches().of(client)) {
             if (!watch.wasExpired()
-                    && ctx.isExpired(ctx.keyspace().database(watch.database()), watch.name())) {
+                    && ctx.finder()
+                            .isExpired(ctx.keyspace().database(watch.database()), watch.name())) {
                 return true;
             }
         }
@@ -110,22 +111,23 @@ public final class TransactionCommands {
             for (int i = 1; i < args.count(); i++) {
                 bytes += Watches.WATCH_BYTES + args.bytes(i);
             }
-            HeapRoom.requireKept(ctx.client(), bytes);
+            HeapRoom.requireKept(ctx.client().heap(), bytes);
             for (int i = 1; i < args.count(); i++) {
                 byte[] name = args.copy(i);
-                ctx.watches()
+                ctx.listeners()
+                        .watches()
                         .watch(
                                 ctx.client(),
                                 ctx.database().number(),
                                 name,
-                                ctx.isExpired(ctx.database(), name));
+                                ctx.finder().isExpired(ctx.database(), name));
             }
         }
         reply.ok();
     }
 
     private static void unwatch(CommandContext ctx, Args args, ReplyWriter reply) {
-        ctx.watches().unwatch(ctx.client());
+        ctx.listeners().watches().unwatch(ctx.client());
         reply.ok();
     }
 }

@@ -66,8 +66,8 @@ public final class ArrivedKeys implements KeyMigrator.Arrivals {
         int ref = database.find(slot, address, key.length, hash);
         if (ref != Allocator.NULL) {
             database.delete(slot, ref, hash);
-            context.watches().changed(database.number(), key, false);
-            context.forgetRead(database.number(), key);
+            context.listeners().watches().changed(database.number(), key, false);
+            context.listeners().invalidateCopies(database.number(), key);
         }
     }
 

@@ -103,7 +103,9 @@ final class KeyBatch {
 
     /// {@return the entry of a key, or [CommandContext#MISSING] if there is none or it has expired}
     int find(KeyName key) {
-        int ref = context.findByName(context.keyspace().database(key.database()), key.name());
+        int ref =
+                context.finder()
+                        .findByName(context.keyspace().database(key.database()), key.name());
         return ref == CommandContext.MISSING || hasExpired(ref) ? CommandContext.MISSING : ref;
     }
 

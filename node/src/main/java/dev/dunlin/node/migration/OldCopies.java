@@ -3,7 +3,7 @@ package dev.dunlin.node.migration;
 
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.command.KeyPayload;
 import dev.dunlin.node.command.WriteLog;
 import dev.dunlin.node.keyspace.Database;
@@ -147,9 +147,7 @@ final class OldCopies {
                             cursor,
                             ref -> {
                                 long entry = keyspace.allocator().address(ref);
-                                keys.add(
-                                        CommandContext.copy(
-                                                Entry.key(entry), Entry.keyBytes(entry)));
+                                keys.add(HeapRoom.copy(Entry.key(entry), Entry.keyBytes(entry)));
                             });
         } while (cursor != 0 && keys.size() < KEYS_AT_ONCE);
         return keys;

@@ -137,8 +137,11 @@ public final class SlotMoves implements SlotMigrations {
         lost = lost.union(slots);
         look();
         // This node will not hear of further changes, so EXEC cannot rely on these keys.
-        for (int i = 0; i < context.keyspace().databases() && !context.watches().isEmpty(); i++) {
-            context.watches()
+        for (int i = 0;
+                i < context.keyspace().databases() && !context.listeners().watches().isEmpty();
+                i++) {
+            context.listeners()
+                    .watches()
                     .databaseChanged(
                             i,
                             key -> new Watches.Fate(slots.contains(Slot.ofKey(key)), false, false));
@@ -155,7 +158,7 @@ public final class SlotMoves implements SlotMigrations {
     ///
     /// @return false when there are no such keys
     public boolean dropCopies() {
-        if (context.keyspace().moving().slots().isEmpty() || context.isBusy()) {
+        if (context.keyspace().moving().slots().isEmpty() || context.busyScript().isRunning()) {
             return false;
         }
         receivers.outOfMemory();

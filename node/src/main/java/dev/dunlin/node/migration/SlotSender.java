@@ -165,7 +165,7 @@ final class SlotSender implements TargetLink.Listener {
 
     @Override
     public void answered(long number) {
-        if (context.isBusy()) {
+        if (context.busyScript().isRunning()) {
             // A script is running, and may write to the slots until it ends.
             loop.timer(PAUSE_MS, () -> answered(number));
             return;

@@ -141,7 +141,7 @@ final class SlotSenders implements KeyChanges {
             held = sender.rules().holds() ? held.union(sender.slots()) : held;
             copies |= sender.rules().copies();
         }
-        context.listener(copies ? this : null);
+        context.listeners().migration(copies ? this : null);
         if (!held.containsAll(before)) {
             loop.submit(() -> {
                 loop.turn();

@@ -2,7 +2,7 @@
 package dev.dunlin.node.migration;
 
 import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.command.KeyName;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
@@ -69,7 +69,7 @@ final class SlotWalk {
     /// {@return the name of the entry that is being visited}
     KeyName name(int ref) {
         long entry = keyspace.allocator().address(ref);
-        return new KeyName(database, CommandContext.copy(Entry.key(entry), Entry.keyBytes(entry)));
+        return new KeyName(database, HeapRoom.copy(Entry.key(entry), Entry.keyBytes(entry)));
     }
 
     private void advance() {

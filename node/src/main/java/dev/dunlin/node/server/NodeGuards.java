@@ -240,7 +240,9 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (state.isLoading() && routing.lacks(client, command, Flag.LOADING)) {
             return RespError.LOADING;
         }
-        return ctx.isBusy() && !command.has(Flag.ALLOW_BUSY) ? ctx.busyError() : null;
+        return ctx.busyScript().isRunning() && !command.has(Flag.ALLOW_BUSY)
+                ? ctx.busyScript().error()
+                : null;
     }
 
     /// {@return the primary's address as an error, if the client follows redirections and should use its command there; else null}

@@ -21,7 +21,7 @@ final class RoleListener implements ReplicatedDataSet.Listener {
     @Override
     public void roleChanged(boolean primary) {
         LOG.info("role changed role={}", primary ? "primary" : "replica");
-        parts.context.forgetReplicaKeys();
+        parts.context.replicaKeys().clear();
         parts.migrator.roleChanged();
         parts.slotMoves.roleChanged();
         if (!primary) {
@@ -42,7 +42,7 @@ final class RoleListener implements ReplicatedDataSet.Listener {
     public void dataSetGoes() {
         parts.persistence.cancelSave();
         parts.tracking.flushed();
-        parts.context.forgetReplicaKeys();
+        parts.context.replicaKeys().clear();
     }
 
     @Override

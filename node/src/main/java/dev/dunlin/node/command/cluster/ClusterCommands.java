@@ -296,7 +296,7 @@ public final class ClusterCommands {
         if (args.count() == 4 && !args.is(3, "sync") && !args.is(3, "async")) {
             throw new CommandException(RespError.SYNTAX);
         }
-        ctx.flushSlot(slot);
+        ctx.deletes().flushSlot(slot);
         reply.ok();
     }
 

@@ -142,7 +142,7 @@ final class ClientTrackingCommands {
             options.check(client.tracker());
             options.start(ctx, client);
         } else if (args.is(2, "off")) {
-            ctx.stopTracking(client);
+            ctx.listeners().stopTracking(client);
         } else {
             throw new CommandException(RespError.SYNTAX);
         }
@@ -151,7 +151,7 @@ final class ClientTrackingCommands {
 
     private void start(CommandContext ctx, Client client) {
         HeapRoom.requireKept(
-                client,
+                client.heap(),
                 prefixes.stream()
                         .mapToLong(prefix -> Tracker.PREFIX_BYTES + prefix.length())
                         .sum());
@@ -166,7 +166,7 @@ final class ClientTrackingCommands {
         if (bcast && prefixes.isEmpty()) {
             prefixes.add(Bytes.wrap(new byte[0]));
         }
-        ctx.stopTracking(client);
+        ctx.listeners().stopTracking(client);
         var tracker =
                 new Tracker(
                         client.trackingOutlet(),

@@ -105,7 +105,7 @@ public final class ExpiryCommands {
             ctx.event("del");
             ctx.delete(args, 1, ref);
             if (ctx.effects().listening()) {
-                ctx.effects().instead(ctx.expiryWord(), args.copy(1));
+                ctx.effects().instead(ctx.deletes().expiryWord(), args.copy(1));
             }
             return;
         }

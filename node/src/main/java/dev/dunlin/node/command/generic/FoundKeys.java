@@ -34,7 +34,7 @@ final class FoundKeys implements IntConsumer {
         for (int i = 0; i < count; i++) {
             int ref = refs[i];
             if (options.accepts(ctx.entry(ref))
-                    && ctx.unlessExpired(ref) != CommandContext.MISSING) {
+                    && ctx.finder().unlessExpired(ref) != CommandContext.MISSING) {
                 refs[kept++] = ref;
             }
         }

@@ -121,7 +121,7 @@ public final class KeyCommands {
             ctx.database().delete(args.slot(2), old, args.hash(2));
         }
         move(ctx.database(), args, 1, ref, ctx.database(), 2);
-        ctx.tellOfNew(ctx.database(), args, 2);
+        ctx.listeners().emitNew(ctx.database(), args, 2);
         ctx.event("rename_from");
         ctx.changed(args, 1);
         ctx.event("rename_to");
@@ -156,7 +156,7 @@ public final class KeyCommands {
             return;
         }
         move(ctx.database(), args, 1, ref, target, 1);
-        ctx.tellOfNew(target, args, 1);
+        ctx.listeners().emitNew(target, args, 1);
         ctx.event("move_from");
         ctx.changed(args, 1);
         ctx.event("move_to");
@@ -204,7 +204,7 @@ public final class KeyCommands {
             target.delete(args.slot(2), old, args.hash(2));
         }
         copy(ctx, ref, args, 2, target);
-        ctx.tellOfNew(target, args, 2);
+        ctx.listeners().emitNew(target, args, 2);
         ctx.changed(target, args, 2, 1);
         reply.integer(1);
     }
@@ -258,7 +258,7 @@ public final class KeyCommands {
                 reply.nil();
                 return;
             }
-            if (ctx.unlessExpired(ref) != CommandContext.MISSING
+            if (ctx.finder().unlessExpired(ref) != CommandContext.MISSING
                     || (!ctx.services().mayExpire() && ++expired == RANDOM_TRIES)) {
                 long entry = ctx.entry(ref);
                 reply.bulk(Entry.key(entry), Entry.keyBytes(entry));

@@ -155,8 +155,8 @@ public final class MigrationCommands {
             ctx.event("restore");
             ctx.changed(args, 1);
         } else if (old != CommandContext.MISSING) {
-            ctx.tell("del", args, 1);
-            ctx.effects().instead(ctx.deletionWord(), args.copy(1));
+            ctx.listeners().emit("del", args, 1);
+            ctx.effects().instead(ctx.deletes().deletionWord(), args.copy(1));
         }
     }
 

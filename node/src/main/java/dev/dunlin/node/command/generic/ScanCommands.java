@@ -42,7 +42,7 @@ public final class ScanCommands {
                     long entry = ctx.entry(ref);
                     if ((pattern.matchesAll()
                                     || pattern.matches(Entry.key(entry), Entry.keyBytes(entry)))
-                            && !ctx.isHidden(ref)) {
+                            && !ctx.finder().isHidden(ref)) {
                         found.accept(ref);
                     }
                 });

@@ -4,6 +4,7 @@ package dev.dunlin.node.command.generic;
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.FieldExpiry;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.value.HashValue;
@@ -43,8 +44,7 @@ final class SortLookup implements AutoCloseable {
         int kind = Entry.kind(ctx.entry(ref));
         if (field == null) {
             return ValueKind.isString(kind)
-                    ? CommandContext.copy(
-                            Entry.value(ctx.entry(ref)), Entry.valueBytes(ctx.entry(ref)))
+                    ? HeapRoom.copy(Entry.value(ctx.entry(ref)), Entry.valueBytes(ctx.entry(ref)))
                     : null;
         }
         if (!ValueKind.isHash(kind)) {
@@ -53,7 +53,7 @@ final class SortLookup implements AutoCloseable {
         bind(field);
         HashValue hash = ctx.values().hashes().open(ref).seenAt(FieldExpiry.seenAtMs(ctx));
         return hash.find(args.address(0), args.bytes(0))
-                ? CommandContext.copy(hash.valueAddress(), hash.valueBytes())
+                ? HeapRoom.copy(hash.valueAddress(), hash.valueBytes())
                 : null;
     }
 

@@ -3,6 +3,7 @@ package dev.dunlin.node.command.generic;
 
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.command.list.Lists;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
@@ -29,22 +30,21 @@ final class SortableKeys {
             ListValue list = ctx.values().lists().open(ref);
             for (boolean there = list.seek(0); there; there = list.next()) {
                 list.show();
-                elements.accept(CommandContext.copy(list.elementAddress(), list.elementBytes()));
+                elements.accept(HeapRoom.copy(list.elementAddress(), list.elementBytes()));
             }
         } else if (ValueKind.isSet(kind)) {
             ctx.values()
                     .sets()
                     .open(ref)
                     .forEach(member ->
-                            elements.accept(CommandContext.copy(member.address(), member.bytes())));
+                            elements.accept(HeapRoom.copy(member.address(), member.bytes())));
         } else {
             ctx.values()
                     .sortedSets()
                     .open(ref)
                     .forEach(element ->
                             elements.accept(
-                                    CommandContext.copy(
-                                            element.memberAddress(), element.memberBytes())));
+                                    HeapRoom.copy(element.memberAddress(), element.memberBytes())));
         }
     }
 

@@ -13,6 +13,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.ElementScan;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.command.KeySpec;
 import dev.dunlin.node.command.ScanOptions;
 import dev.dunlin.node.resp.Decimal;
@@ -212,7 +213,7 @@ public final class HashCommands {
         HashValue there = Hashes.write(ctx, args, 1);
         LongDouble old = LongDouble.ZERO;
         if (there != null && there.find(args.address(2), args.bytes(2))) {
-            old = LongDouble.parse(CommandContext.copy(there.valueAddress(), there.valueBytes()));
+            old = LongDouble.parse(HeapRoom.copy(there.valueAddress(), there.valueBytes()));
             if (old == null) {
                 throw new CommandException(RespError.HASH_VALUE_NOT_A_FLOAT);
             }

@@ -156,7 +156,7 @@ final class HsetexCommand {
         }
         ctx.changed(args, 1, (args.count() - request.first) / 2);
         if (request.timed) {
-            ctx.tell("hexpire", args, 1);
+            ctx.listeners().emit("hexpire", args, 1);
         }
         if (ctx.effects().listening()) {
             log(ctx, args, request, hash);

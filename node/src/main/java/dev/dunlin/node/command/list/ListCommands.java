@@ -256,7 +256,7 @@ public final class ListCommands {
             if (removed > 0) {
                 Lists.removed(ctx, args, 1, list, removed);
             } else {
-                ctx.tell("ltrim", args, 1);
+                ctx.listeners().emit("ltrim", args, 1);
             }
         }
         reply.ok();

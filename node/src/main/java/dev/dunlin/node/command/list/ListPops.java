@@ -165,7 +165,7 @@ final class ListPops {
         list.shrink();
         ctx.event(toLeft ? "lpush" : "rpush");
         ctx.changed(args, key);
-        ctx.tell(fromLeft ? "lpop" : "rpop", args, key);
+        ctx.listeners().emit(fromLeft ? "lpop" : "rpop", args, key);
     }
 
     private static void push(ListValue list, boolean left, long text, int bytes) {

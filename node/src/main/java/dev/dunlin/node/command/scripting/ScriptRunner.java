@@ -156,8 +156,8 @@ final class ScriptRunner {
         } finally {
             running = null;
             state.endScript();
-            if (ctx.isBusy()) {
-                ctx.busy(null, false);
+            if (ctx.busyScript().isRunning()) {
+                ctx.busyScript().ended();
                 ctx.services().othersServed();
                 LOG.warn(
                         "long script has ended name={} ms={}",
@@ -237,11 +237,14 @@ final class ScriptRunner {
     }
 
     private void serveOthers(ScriptRun run, long nowNs) {
-        if (!ctx.isBusy()) {
+        if (!ctx.busyScript().isRunning()) {
             LOG.warn("script takes long name={}", run.name);
             servedNs = nowNs - SERVICE_NS;
         }
-        ctx.busy(run.isFunction ? RespError.BUSY_FUNCTION : RespError.BUSY_SCRIPT, run.hasWritten);
+        ctx.busyScript()
+                .running(
+                        run.isFunction ? RespError.BUSY_FUNCTION : RespError.BUSY_SCRIPT,
+                        run.hasWritten);
         if (nowNs - servedNs >= SERVICE_NS) {
             ctx.services().serveOthers();
             servedNs = System.nanoTime();

@@ -69,7 +69,7 @@ public final class DatabaseCommands {
 
     /// Records one change for each key that was deleted. The command is logged even if there were no keys.
     private static void emptied(CommandContext ctx, Args args, long keys) {
-        ctx.emptied();
+        ctx.listeners().emptied();
         ctx.changed(keys);
         if (keys == 0 && ctx.effects().listening()) {
             ctx.effects().instead(args.copyAll());
@@ -87,13 +87,16 @@ public final class DatabaseCommands {
     }
 
     private static void flush(CommandContext ctx, Database database) {
-        if (!ctx.watches().isEmpty()) {
-            ctx.watches()
+        if (!ctx.listeners().watches().isEmpty()) {
+            ctx.listeners()
+                    .watches()
                     .databaseChanged(
                             database.number(),
-                            name -> new Watches.Fate(ctx.exists(database, name), false, false));
+                            name ->
+                                    new Watches.Fate(
+                                            ctx.finder().exists(database, name), false, false));
         }
-        ctx.blockedKeys().databaseChanged(database.number());
+        ctx.listeners().blockedKeys().databaseChanged(database.number());
         database.clear();
     }
 
@@ -108,14 +111,14 @@ public final class DatabaseCommands {
             throw new CommandException(RespError.DB_INDEX_OUT_OF_RANGE);
         }
         if (left != right) {
-            if (!ctx.watches().isEmpty()) {
+            if (!ctx.listeners().watches().isEmpty()) {
                 exchanged(ctx, left, right);
                 exchanged(ctx, right, left);
             }
             ctx.keyspace().swap(left, right);
             ctx.services().tracking().flushed();
-            ctx.blockedKeys().databaseChanged(left);
-            ctx.blockedKeys().databaseChanged(right);
+            ctx.listeners().blockedKeys().databaseChanged(left);
+            ctx.listeners().blockedKeys().databaseChanged(right);
         }
         ctx.changed();
         reply.ok();
@@ -128,13 +131,14 @@ public final class DatabaseCommands {
     private static void exchanged(CommandContext ctx, int database, int replacement) {
         Database before = ctx.keyspace().database(database);
         Database after = ctx.keyspace().database(replacement);
-        ctx.watches()
+        ctx.listeners()
+                .watches()
                 .databaseChanged(
                         database,
                         name ->
                                 new Watches.Fate(
-                                        ctx.exists(before, name),
-                                        ctx.exists(after, name),
-                                        ctx.isExpired(after, name)));
+                                        ctx.finder().exists(before, name),
+                                        ctx.finder().exists(after, name),
+                                        ctx.finder().isExpired(after, name)));
     }
 }

@@ -126,10 +126,10 @@ public final class NodeFacts implements InfoFacts {
                 subscribed,
                 withTimeout,
                 new Awaited(
-                        ctx.watches().clients(),
-                        ctx.watches().keys(),
-                        ctx.blockedKeys().keys(),
-                        ctx.blockedKeys().keysAlsoDeleted()));
+                        ctx.listeners().watches().clients(),
+                        ctx.listeners().watches().keys(),
+                        ctx.listeners().blockedKeys().keys(),
+                        ctx.listeners().blockedKeys().keysAlsoDeleted()));
     }
 
     @Override
@@ -207,7 +207,7 @@ public final class NodeFacts implements InfoFacts {
                 replication.partialSyncs(),
                 replication.refusedPartialSyncs(),
                 stats.expiredKeys,
-                ctx.replicaKeysTracked(),
+                ctx.replicaKeys().size(),
                 stats.expiredFields,
                 eviction(stats),
                 defrag(stats),

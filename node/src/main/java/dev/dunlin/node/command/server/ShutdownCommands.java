@@ -66,8 +66,8 @@ public final class ShutdownCommands {
             reply.ok();
             return;
         }
-        RespError busy = ctx.busyError();
-        if (busy != null && ctx.isHalfWritten() && !words.contains("nosave")) {
+        RespError busy = ctx.busyScript().error();
+        if (busy != null && ctx.busyScript().hasWritten() && !words.contains("nosave")) {
             throw new CommandException(busy);
         }
         Client client = ctx.client();

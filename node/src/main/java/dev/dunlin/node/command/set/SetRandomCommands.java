@@ -50,7 +50,7 @@ final class SetRandomCommands {
             SetCommands.replyAll(set, reply);
             ctx.delete(args, 1, set.ref(), set.count());
             if (ctx.effects().listening()) {
-                ctx.effects().instead(ctx.deletionWord(), args.copy(1));
+                ctx.effects().instead(ctx.deletes().deletionWord(), args.copy(1));
             }
         } else {
             popSome(ctx, args, set, (int) count, reply);
@@ -109,7 +109,7 @@ final class SetRandomCommands {
     }
 
     private static byte[] copy(SetMember member) {
-        return CommandContext.copy(member.address(), member.bytes());
+        return HeapRoom.copy(member.address(), member.bytes());
     }
 
     static void srandmember(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -141,8 +141,7 @@ final class GeoSearchCommands {
             found.add(
                     new Place(
                             room.keep(
-                                    CommandContext.copy(
-                                            element.memberAddress(), element.memberBytes())),
+                                    HeapRoom.copy(element.memberAddress(), element.memberBytes())),
                             element.score(),
                             distance,
                             longitude,

@@ -154,7 +154,7 @@ public final class StreamClaimCommands {
             if (ctx.effects().listening()) {
                 StreamEffects.consumerCreated(ctx, args, 1, 2, 3);
             }
-            ctx.tell("xgroup-createconsumer", args, 1);
+            ctx.listeners().emit("xgroup-createconsumer", args, 1);
             ctx.changed();
             return groups.createConsumer(
                     group, args.address(3), args.bytes(3), ctx.unixMs(), StreamGroups.NEVER);

@@ -88,7 +88,7 @@ public final class StreamCommands {
         Streams.replyId(stream, id, reply);
         if (options != null) {
             if (options.apply(ctx, stream) > 0) {
-                ctx.tell("xtrim", args, 1);
+                ctx.listeners().emit("xtrim", args, 1);
             }
         }
         boolean generated = options == null || !options.idGiven() || !options.sequenceGiven();
@@ -247,7 +247,7 @@ public final class StreamCommands {
             stream.setMaxDeletedId(maxDeleted);
         }
         ctx.changed();
-        ctx.tell("xsetid", args, 1);
+        ctx.listeners().emit("xsetid", args, 1);
         reply.ok();
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.value.StreamGroups;
 import dev.dunlin.node.value.StreamId;
 import dev.dunlin.node.value.StreamValue;
@@ -87,7 +88,7 @@ final class StreamDeletions {
             return false;
         }
         groups.acknowledge(group, delivery, id.ms(), id.seq());
-        byte[] name = CommandContext.copy(groups.nameAddress(group), groups.nameBytes(group));
+        byte[] name = HeapRoom.copy(groups.nameAddress(group), groups.nameBytes(group));
         forgotten
                 .computeIfAbsent(new String(name, ISO_8859_1), _ -> new ArrayList<>())
                 .add(id.toString().getBytes(US_ASCII));

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.value.StreamGroups;
 import dev.dunlin.node.value.StreamId;
 import dev.dunlin.node.value.StreamValue;
@@ -50,8 +51,7 @@ final class StreamEffects {
                         XCLAIM,
                         key,
                         groupName,
-                        CommandContext.copy(
-                                groups.nameAddress(consumer), groups.nameBytes(consumer)),
+                        HeapRoom.copy(groups.nameAddress(consumer), groups.nameBytes(consumer)),
                         ZERO,
                         id,
                         TIME,

@@ -139,11 +139,11 @@ public final class StreamGroupCommands {
         stream.groups().create(args.address(3), args.bytes(3), id, options.entriesRead);
         if (there == null) {
             ctx.changed(args, 2);
-            ctx.tell("xgroup-create", args, 2);
+            ctx.listeners().emit("xgroup-create", args, 2);
         } else {
             // As in Redis, creating a group does not abort transactions that watch the stream.
             ctx.changed();
-            ctx.tell("xgroup-create", args, 2);
+            ctx.listeners().emit("xgroup-create", args, 2);
         }
         reply.ok();
     }
@@ -164,7 +164,7 @@ public final class StreamGroupCommands {
         stream.groups().setLastId(group, id);
         stream.groups().entriesRead(group, options.entriesRead);
         ctx.changed();
-        ctx.tell("xgroup-setid", args, 2);
+        ctx.listeners().emit("xgroup-setid", args, 2);
         reply.ok();
     }
 
@@ -177,8 +177,8 @@ public final class StreamGroupCommands {
         }
         stream.groups().remove(group);
         ctx.changed();
-        ctx.tell("xgroup-destroy", args, 2);
-        ctx.wake(args, 2);
+        ctx.listeners().emit("xgroup-destroy", args, 2);
+        ctx.listeners().wake(args, 2);
         reply.integer(1);
     }
 
@@ -194,7 +194,7 @@ public final class StreamGroupCommands {
         groups.createConsumer(
                 group, args.address(4), args.bytes(4), ctx.unixMs(), StreamGroups.NEVER);
         ctx.changed();
-        ctx.tell("xgroup-createconsumer", args, 2);
+        ctx.listeners().emit("xgroup-createconsumer", args, 2);
         reply.integer(1);
     }
 
@@ -210,7 +210,7 @@ public final class StreamGroupCommands {
         int pending = groups.consumerPending(consumer);
         groups.removeConsumer(group, consumer);
         ctx.changed();
-        ctx.tell("xgroup-delconsumer", args, 2);
+        ctx.listeners().emit("xgroup-delconsumer", args, 2);
         reply.integer(pending);
     }
 }

@@ -284,7 +284,7 @@ public final class StreamReadCommands {
             StreamEffects.consumerCreated(
                     ctx, args, request.key(number), request.group(), request.consumer());
         }
-        ctx.tell("xgroup-createconsumer", args, request.key(number));
+        ctx.listeners().emit("xgroup-createconsumer", args, request.key(number));
         ctx.changed();
         return groups.createConsumer(
                 group, args.address(name), args.bytes(name), ctx.unixMs(), StreamGroups.NEVER);

@@ -86,7 +86,8 @@ final class ConditionCommands {
             }
         }
         for (int i = 2; i < end; i += 2) {
-            ctx.setString(
+            Strings.set(
+                    ctx,
                     args,
                     i,
                     ctx.write(args, i),

@@ -82,7 +82,7 @@ final class SetCommand {
         int ref = ctx.write(args, 1);
         if ((options & GET) != 0) {
             if (ref == CommandContext.MISSING) {
-                ctx.tell("keymiss", args, 1);
+                ctx.listeners().emit("keymiss", args, 1);
             }
             StringCommands.replyString(ctx, ctx.requireString(ref), reply);
         }
@@ -125,6 +125,6 @@ final class SetCommand {
 
     private static void store(
             CommandContext ctx, Args args, int ref, long expireAtMs, boolean keepExpiry) {
-        ctx.setString(args, 1, ref, args.address(2), args.bytes(2), expireAtMs, keepExpiry);
+        Strings.set(ctx, args, 1, ref, args.address(2), args.bytes(2), expireAtMs, keepExpiry);
     }
 }

@@ -14,6 +14,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.ExpiryTime;
+import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.command.KeySpec;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.ValueKind;
@@ -110,7 +111,8 @@ public final class StringCommands {
     }
 
     private static void set(CommandContext ctx, Args args, int key, int value, long expireAtMs) {
-        ctx.setString(
+        Strings.set(
+                ctx,
                 args,
                 key,
                 ctx.write(args, key),
@@ -241,7 +243,7 @@ public final class StringCommands {
                 ref == CommandContext.MISSING
                         ? LongDouble.ZERO
                         : LongDouble.parse(
-                                CommandContext.copy(
+                                HeapRoom.copy(
                                         Entry.value(ctx.entry(ref)),
                                         Entry.valueBytes(ctx.entry(ref))));
         LongDouble by = LongDouble.parse(args.copy(2));

@@ -25,7 +25,8 @@ final class StringRangeCommands {
     static void append(CommandContext ctx, Args args, ReplyWriter reply) {
         int ref = ctx.writeString(args, 1);
         if (ref == CommandContext.MISSING) {
-            ctx.setString(args, 1, ref, args.address(2), args.bytes(2), Database.NO_EXPIRY, false);
+            Strings.set(
+                    ctx, args, 1, ref, args.address(2), args.bytes(2), Database.NO_EXPIRY, false);
             reply.integer(args.bytes(2));
             return;
         }

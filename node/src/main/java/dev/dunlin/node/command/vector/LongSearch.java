@@ -91,7 +91,7 @@ final class LongSearch implements ClientWait {
 
     /// {@return the set as it is now, or null if it is gone or another one}
     private @Nullable VectorSetValue set() {
-        int ref = ctx.findByName(database, key);
+        int ref = ctx.finder().findByName(database, key);
         if (ref == CommandContext.MISSING || Entry.kind(ctx.entry(ref)) != ValueKind.VECTOR_SET) {
             return null;
         }

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command;
+
+import static dev.dunlin.node.heap.HeapBudget.UNCHECKED_BYTES;
+
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/// Refuses a command before it runs if the copies that it may make of its arguments do not fit into the Java heap.
+final class ArgumentRoom {
+    /// Watches, blocked clients, tracking and the log may each copy a key.
+    private static final int KEY_COPIES = 4;
+
+    /// What a handler may make of each argument: a copy, a text, objects around them, and places in collections.
+    private static final int ARGUMENT_BYTES = 160;
+
+    private static final int ARGUMENT_COPIES = 3;
+
+    /// Commands that keep nothing in the heap for each argument, or count it themselves. All others are assumed to copy every argument.
+    private static final Set<String> STREAMING =
+            Set.of(
+                    ("del unlink exists touch mget mset msetnx hset hmset hmget hdel sadd srem smismember"
+                                    + " lpush rpush lpushx rpushx zadd zrem zmscore pfadd bf.madd bf.mexists"
+                                    + " eval evalsha eval_ro evalsha_ro fcall fcall_ro")
+                            .split(" ", -1));
+
+    /// Commands whose values are copied for the log after they have been stored.
+    private static final Set<String> REWRITTEN =
+            Set.of(
+                    "setex",
+                    "psetex",
+                    "msetex",
+                    "getset",
+                    "xadd",
+                    "geoadd",
+                    "hsetex",
+                    "hgetex",
+                    "hgetdel",
+                    "hincrbyfloat",
+                    "hexpire",
+                    "hpexpire",
+                    "hexpireat",
+                    "hpexpireat",
+                    "hpersist");
+
+    private ArgumentRoom() {}
+
+    /// Requires room for all that a command may copy of its arguments. After it has changed something, it is too late to refuse it.
+    ///
+    /// @param logged whether anybody reads the log
+    /// @param remembersKeys whether the node keeps the name of each key that the command writes
+    static void require(Command command, Args args, boolean logged, boolean remembersKeys) {
+        if (remembersKeys || !STREAMING.contains(command.name())) {
+            long bytes = (long) ARGUMENT_BYTES * args.count();
+            for (int i = 0; i < args.count(); i++) {
+                // A longer one is checked when it is copied; most never are.
+                bytes += args.bytes(i) < UNCHECKED_BYTES ? ARGUMENT_COPIES * args.bytes(i) : 0;
+            }
+            HeapRoom.require(bytes);
+        }
+        if (command.has(Flag.WRITE)) {
+            requireForLongWrite(command, args, logged);
+        }
+    }
+
+    private static void requireForLongWrite(Command command, Args args, boolean logged) {
+        command.forEachKey(args, key -> HeapRoom.require((long) KEY_COPIES * args.bytes(key)));
+        boolean setWithOptions = command.name().equals("set") && args.count() > 3;
+        if (logged && (setWithOptions || REWRITTEN.contains(command.name()))) {
+            HeapRoom.require(
+                    UNCHECKED_BYTES
+                            + IntStream.range(0, args.count())
+                                    .mapToLong(i -> (long) HeapRoom.ELEMENT_BYTES + args.bytes(i))
+                                    .sum());
+        }
+    }
+}

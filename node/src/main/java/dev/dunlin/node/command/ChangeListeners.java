@@ -1,0 +1,271 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command;
+
+import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.node.heap.HeapBudget;
+import dev.dunlin.node.keyspace.Database;
+import dev.dunlin.node.tracking.Tracker;
+import dev.dunlin.node.tracking.Tracking;
+import org.jspecify.annotations.Nullable;
+
+/// The one list of everything that is notified when a key changes. The listeners are notified in this order:
+///
+/// 1. keyspace notifications ([KeyEvents]);
+/// 2. client-side caches ([Tracking]);
+/// 3. slot migrations that are copying the key ([KeyChanges]);
+/// 4. transactions that watch the key ([Watches]);
+/// 5. clients that are blocked on the key ([KeyWaiters]).
+///
+/// The listeners are fields and not a collection. So a write that nobody listens to costs one test for each, with no virtual call and no
+/// copy of the key. A new listener is added to [#isAnyActive], [#changed], [#changedImplicitly] and [#emptied].
+///
+/// Thread: owned by the node's loop.
+public final class ChangeListeners {
+    private final CommandContext ctx;
+    private final KeyEvents events;
+    private final Tracking tracking;
+
+    /// Null while no slot migration is copying keys.
+    private @Nullable KeyChanges migration;
+
+    private final Watches watches = new Watches();
+    private final KeyWaiters blockedKeys;
+
+    /// The keyspace event of the running command's next changes.
+    private String event = KeyEvents.NONE;
+
+    /// Whether the running command emits `keymiss` for keys that it does not find.
+    private boolean emitsMisses;
+
+    /// How many keys the client's database had at the last event. A higher count means that a key is new.
+    private long keysBefore;
+
+    /// Whether the running command has changed something without naming the key.
+    private boolean changedUnnamed;
+
+    ChangeListeners(CommandContext ctx) {
+        NodeServices services = ctx.services();
+        this.ctx = ctx;
+        this.tracking = services.tracking();
+        this.events = new KeyEvents(services.pubSub(), services.settings());
+        this.blockedKeys =
+                new KeyWaiters(new Args(ctx.keyspace().index(), services.clusterEnabled()));
+    }
+
+    // Changes
+
+    /// {@return whether any listener wants to know which keys change}
+    boolean isAnyActive() {
+        return events.isOn()
+                || !tracking.isEmpty()
+                || migration != null
+                || !watches.isEmpty()
+                || !blockedKeys.isEmpty();
+    }
+
+    /// The running command has changed the key in this argument.
+    void changed(Database db, Args args, int argument) {
+        if (events.isOn()) {
+            emitChange(db, args, argument);
+        }
+        if (!tracking.isEmpty()) {
+            Client client = ctx.client();
+            tracking.changed(args.copy(argument), client.tracker(), client.isScript());
+        }
+        KeyChanges copying = migration;
+        if (copying != null) {
+            notifyMigration(copying, db, args, argument);
+        }
+        if (!watches.isEmpty()) {
+            boolean exists =
+                    db.find(
+                                    args.slot(argument),
+                                    args.address(argument),
+                                    args.bytes(argument),
+                                    args.hash(argument))
+                            != CommandContext.MISSING;
+            watches.changed(db.number(), args.copy(argument), exists);
+        }
+        wake(db, args, argument);
+    }
+
+    /// A key was deleted that the running command has not named, for example because it expired.
+    ///
+    /// @param why the keyspace event
+    void deletedImplicitly(Database db, byte[] key, String why) {
+        if (events.isOn()) {
+            emit(why, db, key);
+            keysBefore = ctx.database().size();
+        }
+        changedImplicitly(db.number(), key, false);
+    }
+
+    /// A key has changed without a command that names it. The caller has emitted the keyspace events.
+    ///
+    /// @param exists whether the key still exists
+    void changedImplicitly(int database, byte[] key, boolean exists) {
+        invalidateCopies(database, key);
+        if (!watches.isEmpty()) {
+            watches.changed(database, key, exists);
+        }
+        if (!blockedKeys.isEmpty()) {
+            blockedKeys.changed(database, key);
+        }
+    }
+
+    /// Notifies only the listeners that keep a copy of the key: client-side caches and slot migrations.
+    public void invalidateCopies(int database, byte[] key) {
+        if (!tracking.isEmpty()) {
+            tracking.changed(key);
+        }
+        KeyChanges copying = migration;
+        if (copying != null && copying.concerns(Slot.ofKey(key))) {
+            copying.changed(database, key);
+        }
+    }
+
+    /// Databases have been emptied. The caller notifies [#watches] and [#blockedKeys] for each database.
+    public void emptied() {
+        tracking.flushed();
+        KeyChanges copying = migration;
+        if (copying != null) {
+            copying.emptied();
+        }
+        if (ctx.services().clusterEnabled()) {
+            ctx.services().slotMigrations().emptied();
+        }
+    }
+
+    /// Lets clients that are blocked on this key try again, although nothing has changed for transactions that watch it.
+    public void wake(Args args, int argument) {
+        wake(ctx.database(), args, argument);
+    }
+
+    private void wake(Database db, Args args, int argument) {
+        if (!blockedKeys.isEmpty()) {
+            blockedKeys.changed(db.number(), args.copy(argument));
+        }
+    }
+
+    private static void notifyMigration(KeyChanges copying, Database db, Args args, int argument) {
+        if (copying.concerns(args.slot(argument))) {
+            copying.changed(db.number(), args.copy(argument));
+        }
+    }
+
+    // The running command
+
+    void starting(Command command) {
+        event = command.event();
+        if (events.isOn()) {
+            keysBefore = ctx.database().size();
+            emitsMisses = KeyEvents.tellsMisses(command.name());
+        }
+    }
+
+    /// The running command has changed a value without notifying the listeners, as XACK does.
+    void changedUnnamed() {
+        changedUnnamed = true;
+    }
+
+    /// Called after a command has run. An unnamed change does not fail a transaction, but a slot migration must copy the key again.
+    void ended(Command command, Args args) {
+        KeyChanges copying = migration;
+        if (copying != null && changedUnnamed) {
+            command.forEachKey(args, key -> notifyMigration(copying, ctx.database(), args, key));
+        }
+        changedUnnamed = false;
+    }
+
+    // Keyspace events
+
+    /// See [CommandContext#event].
+    void event(String name) {
+        event = name;
+    }
+
+    /// Emits an event for the key in this argument, in addition to the one that [CommandContext#changed] emits.
+    public void emit(String name, Args args, int argument) {
+        if (events.isOn()) {
+            events.tell(name, ctx.database(), args.address(argument), args.bytes(argument));
+        }
+    }
+
+    /// Emits an event for a key of any database that is not in the arguments.
+    void emit(String name, Database db, byte[] key) {
+        if (events.tells(name)) {
+            NativeCopy.run(key, address -> events.tell(name, db, address, key.length));
+        }
+    }
+
+    /// Emits `new` even when the key count is unchanged, because the key has replaced another one.
+    public void emitNew(Database db, Args args, int argument) {
+        if (events.isOn()) {
+            events.tell(KeyEvents.NEW, db, args.address(argument), args.bytes(argument));
+            keysBefore = ctx.database().size();
+        }
+    }
+
+    /// Emits `del` for a key that the running command has deleted, unless the command's own event was `del` or none.
+    void emitDeleted(Args args, int argument) {
+        if (!event.equals(KeyEvents.DELETED) && !event.equals(KeyEvents.NONE)) {
+            emit(KeyEvents.DELETED, args, argument);
+        }
+    }
+
+    void emitMiss(Args args, int argument) {
+        if (emitsMisses) {
+            emit(KeyEvents.MISSED, args, argument);
+        }
+    }
+
+    private void emitChange(Database db, Args args, int argument) {
+        if (db == ctx.database()) {
+            if (db.size() > keysBefore) {
+                events.tell(KeyEvents.NEW, db, args.address(argument), args.bytes(argument));
+            }
+            keysBefore = db.size();
+        }
+        events.tell(event, db, args.address(argument), args.bytes(argument));
+    }
+
+    // Registration
+
+    public Watches watches() {
+        return watches;
+    }
+
+    public KeyWaiters blockedKeys() {
+        return blockedKeys;
+    }
+
+    /// Sets the slot migration that is notified from now on, or null.
+    public void migration(@Nullable KeyChanges copying) {
+        migration = copying;
+    }
+
+    /// Ends CLIENT TRACKING.
+    public void stopTracking(Client of) {
+        Tracker tracker = of.tracker();
+        if (tracker != null) {
+            tracking.stop(tracker);
+            of.tracker(null);
+        }
+    }
+
+    /// Remembers which keys a client has read.
+    void track(Command command, Args args) {
+        Tracker tracker = ctx.client().tracker();
+        if (tracker != null && command.has(Flag.READONLY) && tracker.remembers()) {
+            command.forEachKey(
+                    args,
+                    key -> {
+                        if (HeapBudget.hasRoom(args.bytes(key))) {
+                            tracking.read(tracker, args.copy(key));
+                        } else {
+                            tracking.invalidateAll(tracker);
+                        }
+                    });
+        }
+    }
+}

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command;
+
+import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.keyspace.Database;
+import dev.dunlin.node.keyspace.Keyspace;
+import dev.dunlin.node.offheap.Entry;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Deletes keys that no command names: expired keys, evicted keys, and the keys of a flushed slot. It notifies the [ChangeListeners].
+/// [Removals] decides when keys are expired or evicted between commands.
+///
+/// Thread: owned by the node's loop.
+public final class ImplicitDeletes {
+    static final byte[] UNLINK = "UNLINK".getBytes(StandardCharsets.UTF_8);
+
+    private static final byte[] NO_BYTES = {};
+
+    private final CommandContext ctx;
+    private final Keyspace keyspace;
+    private final KeyspaceStats stats;
+    private final ChangeListeners listeners;
+
+    ImplicitDeletes(CommandContext ctx, ChangeListeners listeners) {
+        this.ctx = ctx;
+        this.keyspace = ctx.keyspace();
+        this.stats = ctx.services().stats();
+        this.listeners = listeners;
+    }
+
+    /// Deletes an expired key that the running command has looked up. The deletion is logged before the command.
+    void expireOnAccess(Database db, int slot, int ref, long hashOfKey) {
+        Effects effects = ctx.effects();
+        keyspace.limitGarbage();
+        byte[] key = delete(db, slot, ref, hashOfKey, effects.listening(), KeyEvents.EXPIRED);
+        stats.expiredKeys++;
+        if (key != null) {
+            effects.before(db.number(), expiryWord(), key);
+        }
+    }
+
+    /// {@return the name of the command that logs the deletion of an expired key}
+    public byte[] expiryWord() {
+        return ctx.services().settings().get(Directives.LAZYFREE_LAZY_EXPIRE)
+                ? UNLINK
+                : CommandContext.DEL;
+    }
+
+    /// {@return the name of the command that logs the deletion of a key by a command that has another purpose}
+    public byte[] deletionWord() {
+        return ctx.services().settings().get(Directives.LAZYFREE_LAZY_SERVER_DEL)
+                ? UNLINK
+                : CommandContext.DEL;
+    }
+
+    /// Deletes an entry that [dev.dunlin.node.keyspace.Expiry] has found expired, if it is still in its database.
+    ///
+    /// @return the key that was deleted, or an empty array if not `needsKey`; null
+    /// when the entry was not in its database any more
+    byte @Nullable [] expire(Database db, int ref, boolean needsKey) {
+        long entry = ctx.entry(ref);
+        long hashOfKey = keyspace.hash(Entry.key(entry), Entry.keyBytes(entry));
+        int slot = ctx.finder().slotOf(entry);
+        // The entries of a dropped slot stay on the list until their memory is reclaimed.
+        if (db.find(slot, Entry.key(entry), Entry.keyBytes(entry), hashOfKey) != ref) {
+            return null;
+        }
+        byte[] key = delete(db, slot, ref, hashOfKey, needsKey, KeyEvents.EXPIRED);
+        stats.expiredKeys++;
+        return key == null ? NO_BYTES : key;
+    }
+
+    /// Deletes all keys of a slot.
+    public void flushSlot(int slot) {
+        for (int i = 0; i < keyspace.databases(); i++) {
+            Database db = keyspace.database(i);
+            ctx.countChanges(db.slotSize(slot));
+            if (listeners.isAnyActive()) {
+                deleteEach(db, slot);
+            } else {
+                db.dropSlot(slot);
+            }
+        }
+    }
+
+    /// Takes longer than [Database#dropSlot], but the listeners are notified of every key.
+    private void deleteEach(Database db, int slot) {
+        var refs = IntStream.builder();
+        db.forEach(slot, refs::add);
+        refs.build()
+                .forEach(ref -> {
+                    long entry = ctx.entry(ref);
+                    long hashOfKey = keyspace.hash(Entry.key(entry), Entry.keyBytes(entry));
+                    delete(db, slot, ref, hashOfKey, true, KeyEvents.DELETED);
+                });
+    }
+
+    /// Deletes an entry to make room.
+    ///
+    /// @return its key if `needsKey`, else null
+    byte @Nullable [] evict(Database db, int slot, int ref, long hashOfKey, boolean needsKey) {
+        byte[] key = delete(db, slot, ref, hashOfKey, needsKey, KeyEvents.EVICTED);
+        stats.evictedKeys++;
+        return key;
+    }
+
+    /// {@return the key that was deleted if `needsKey`, else null}
+    private byte @Nullable [] delete(
+            Database db, int slot, int ref, long hashOfKey, boolean needsKey, String why) {
+        byte[] key = null;
+        if (needsKey || listeners.isAnyActive()) {
+            key = HeapRoom.copy(Entry.key(ctx.entry(ref)), Entry.keyBytes(ctx.entry(ref)));
+        }
+        db.delete(slot, ref, hashOfKey);
+        if (key != null) {
+            listeners.deletedImplicitly(db, key, why);
+        }
+        return needsKey ? key : null;
+    }
+}
