@@ -5,7 +5,7 @@ import pathlib
 import socket
 import sys
 
-TARGET = pathlib.Path(__file__).parents[2] / "node/src/main/resources/dev/dunlin/node/command/command-docs.txt"
+TARGET = pathlib.Path(__file__).parents[2] / "node/src/main/resources/dev/dunlin/node/command/docs/command-docs.txt"
 HEAD = [
     "# What COMMAND INFO and COMMAND DOCS of redis-server 7.0.15 say about each command beside its row in the table.",
     "# =command   -tip   ?index:notes of that key specification   then the documentation as a tree in RESP3's types,",

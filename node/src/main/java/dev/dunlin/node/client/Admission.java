@@ -3,7 +3,7 @@ package dev.dunlin.node.client;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.dunlin.node.command.KeyspaceStats;
+import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandRunner;
+import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RequestParser;

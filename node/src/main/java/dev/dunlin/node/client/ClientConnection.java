@@ -4,8 +4,8 @@ package dev.dunlin.node.client;
 import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.ClientLink;
-import dev.dunlin.node.command.ClientWait;
+import dev.dunlin.node.command.link.ClientLink;
+import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.durability.ReplyBarrier.Decision;
 import dev.dunlin.node.replication.PrimaryFeed;

@@ -3,8 +3,8 @@ package dev.dunlin.node.client;
 
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.ClientLine;
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.KeyspaceStats;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.eviction.ClientLimit;

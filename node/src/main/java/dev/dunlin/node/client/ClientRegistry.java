@@ -3,7 +3,7 @@ package dev.dunlin.node.client;
 
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
-import dev.dunlin.node.command.Flag;
+import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.resp.RespError;

@@ -3,13 +3,13 @@ package dev.dunlin.node.client;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.CommandTable;
-import dev.dunlin.node.command.KeyspaceStats;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.BufferLimits;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.durability.ReplyBarrier;

@@ -10,6 +10,8 @@ import dev.dunlin.node.acl.DenialLog;
 import dev.dunlin.node.acl.User;
 import dev.dunlin.node.acl.UserSources;
 import dev.dunlin.node.acl.Users;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.config.AccessDirectives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.resp.RespError;

@@ -3,6 +3,9 @@ package dev.dunlin.node.command;
 
 import static dev.dunlin.node.heap.HeapBudget.UNCHECKED_BYTES;
 
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.args.HeapRoom;
 import java.util.Set;
 import java.util.stream.IntStream;
 

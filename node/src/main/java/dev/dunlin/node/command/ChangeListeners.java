@@ -2,6 +2,9 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.tracking.Tracker;

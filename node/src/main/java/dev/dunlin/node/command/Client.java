@@ -3,6 +3,9 @@ package dev.dunlin.node.command;
 
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.acl.User;
+import dev.dunlin.node.command.link.ClientLink;
+import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.link.UnfinishedWork;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.pubsub.Subscriber;
 import dev.dunlin.node.resp.ReplyWriter;

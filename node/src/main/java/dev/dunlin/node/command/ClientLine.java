@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.tracking.Tracker;
 

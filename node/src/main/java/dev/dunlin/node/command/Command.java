@@ -3,6 +3,11 @@ package dev.dunlin.node.command;
 
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.node.acl.Need;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.args.Reach;
+import dev.dunlin.node.command.args.Secrets;
 import dev.dunlin.node.observe.LatencyHistogram;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.link.ClientLink;
+import dev.dunlin.node.command.log.Effects;
+import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;

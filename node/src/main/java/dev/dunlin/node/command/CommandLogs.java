@@ -3,6 +3,11 @@ package dev.dunlin.node.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.args.Secrets;
+import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;

@@ -2,6 +2,15 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.link.UnfinishedWork;
+import dev.dunlin.node.command.log.CommandQueue;
+import dev.dunlin.node.command.log.Effects;
+import dev.dunlin.node.command.log.LogUnit;
+import dev.dunlin.node.command.log.WriteLog;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.heap.HeapWatch;

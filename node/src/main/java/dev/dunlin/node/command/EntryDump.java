@@ -10,7 +10,7 @@ import dev.dunlin.node.persistence.rdb.RdbEncoder;
 import dev.dunlin.node.persistence.snapshot.EntryWriter;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.DataFormat;
-import dev.dunlin.node.value.HashValue;
+import dev.dunlin.node.value.collection.HashValue;
 import io.netty.buffer.ByteBuf;
 
 /// Writes a value in the format that DUMP returns and RESTORE reads.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.resp.RespError;
 import org.jspecify.annotations.Nullable;
 

@@ -3,6 +3,9 @@ package dev.dunlin.node.command;
 
 import static dev.dunlin.node.command.CommandContext.MISSING;
 
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.KeyName;
+import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.keyspace.Keyspace;

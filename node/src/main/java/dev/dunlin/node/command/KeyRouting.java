@@ -3,6 +3,8 @@ package dev.dunlin.node.command;
 
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.RespError;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,9 @@ package dev.dunlin.node.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.args.Secrets;
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.pubsub.Subscriber;

@@ -2,6 +2,7 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.loop.Timer;

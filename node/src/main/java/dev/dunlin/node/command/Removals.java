@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.command.log.WriteLog;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Expiry;

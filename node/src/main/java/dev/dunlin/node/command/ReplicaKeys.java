@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.offheap.Entry;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.dunlin.node.acl.Need;
 import dev.dunlin.node.acl.User;
+import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.Subscriber;
 import java.util.List;

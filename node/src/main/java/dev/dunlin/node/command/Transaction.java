@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.log.CommandQueue;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,14 +2,18 @@
 package dev.dunlin.node.command;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.ALLOW_BUSY;
-import static dev.dunlin.node.command.Flag.FAST;
-import static dev.dunlin.node.command.Flag.LOADING;
-import static dev.dunlin.node.command.Flag.NOSCRIPT;
-import static dev.dunlin.node.command.Flag.NO_MULTI;
-import static dev.dunlin.node.command.Flag.SKIP_SLOWLOG;
-import static dev.dunlin.node.command.Flag.STALE;
+import static dev.dunlin.node.command.args.Flag.ALLOW_BUSY;
+import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.LOADING;
+import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.NO_MULTI;
+import static dev.dunlin.node.command.args.Flag.SKIP_SLOWLOG;
+import static dev.dunlin.node.command.args.Flag.STALE;
 
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.node.command.args.KeyName;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

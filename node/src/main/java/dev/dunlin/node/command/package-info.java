@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The engine that runs commands: it finds a command in the table, checks whether it may run, calls its handler, and logs what has changed.
 ///
-/// The commands themselves are not in here, except those for transactions. Each family of commands has a sub-package, such as `string`,
-/// `hash` or `cluster`. A family depends on the engine, never the engine on a family.
-///
 /// Read [CommandRunner] first, which takes a command from its arrival to the log; then [Command], a row of the command table; then
 /// [CommandContext], which handlers use to look up and change keys.
+///
+/// The sub-packages form three layers:
+///
+/// - Below the engine: `args`, `log`, `link` and `stats`.
+/// - Above the engine, shared by its users: `support` and `docs`.
+/// - On top, the families of commands, such as `string`, `hash` or `cluster`. Only the commands for transactions are in the engine.
 @NullMarked
 package dev.dunlin.node.command;
 

@@ -2,8 +2,8 @@
 package dev.dunlin.node.migration;
 
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.LogWriter;
-import dev.dunlin.node.command.NativeCopy;
+import dev.dunlin.node.command.args.NativeCopy;
+import dev.dunlin.node.command.log.LogWriter;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.keyspace.Keyspace;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
-import dev.dunlin.node.command.KeyName;
+import dev.dunlin.node.command.args.KeyName;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Queue;

@@ -3,8 +3,8 @@ package dev.dunlin.node.migration;
 
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.EntryDump;
-import dev.dunlin.node.command.KeyName;
 import dev.dunlin.node.command.KeyPayload;
+import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.keyspace.TimedHash;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.loop.NodeLoop;

@@ -4,9 +4,9 @@ package dev.dunlin.node.migration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.KeyName;
 import dev.dunlin.node.command.MigrateRequest;
 import dev.dunlin.node.command.Migrator;
+import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.resp.ReplyLines;

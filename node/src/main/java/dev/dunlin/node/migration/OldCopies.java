@@ -3,9 +3,9 @@ package dev.dunlin.node.migration;
 
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.node.command.HeapRoom;
 import dev.dunlin.node.command.KeyPayload;
-import dev.dunlin.node.command.WriteLog;
+import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.log.WriteLog;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.MovingSlots;

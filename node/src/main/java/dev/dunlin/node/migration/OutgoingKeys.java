@@ -3,8 +3,8 @@ package dev.dunlin.node.migration;
 
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.EntryDump;
-import dev.dunlin.node.command.KeyName;
 import dev.dunlin.node.command.MigrateRequest;
+import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.resp.RespError;

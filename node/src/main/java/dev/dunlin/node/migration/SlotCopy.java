@@ -4,7 +4,7 @@ package dev.dunlin.node.migration;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.KeyName;
+import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.DataFormat;
 import java.util.HashSet;

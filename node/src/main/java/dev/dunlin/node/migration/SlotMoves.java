@@ -3,14 +3,14 @@ package dev.dunlin.node.migration;
 
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.command.SlotMove;
 import dev.dunlin.node.command.Watches;
-import dev.dunlin.node.command.WriteLog;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.log.WriteLog;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;

@@ -2,8 +2,8 @@
 package dev.dunlin.node.migration;
 
 import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.node.command.HeapRoom;
-import dev.dunlin.node.command.KeyName;
+import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.offheap.Entry;

@@ -3,13 +3,13 @@ package dev.dunlin.node.server;
 
 import dev.dunlin.node.client.HotSettings;
 import dev.dunlin.node.cluster.ClusterMember;
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.Flag;
 import dev.dunlin.node.command.Guards;
 import dev.dunlin.node.command.KeyRouting;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.durability.PrimaryLease;
 import dev.dunlin.node.resp.RespError;
 import java.util.Set;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.KeyRouting;
+import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.replication.Failover;
 import dev.dunlin.node.replication.LinkState;

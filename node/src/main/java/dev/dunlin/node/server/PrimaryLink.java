@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.node.command.NoLink;
+import dev.dunlin.node.command.link.NoLink;
 import dev.dunlin.node.replication.Replication;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;

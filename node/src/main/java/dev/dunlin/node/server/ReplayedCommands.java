@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.ClientLink;
 import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.CommandTable;
-import dev.dunlin.node.command.LogWriter;
 import dev.dunlin.node.command.PropagationErrors;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.link.ClientLink;
+import dev.dunlin.node.command.log.LogWriter;
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.persistence.CommandReplay;
 import dev.dunlin.node.persistence.aof.CommandBlock;

@@ -3,13 +3,13 @@ package dev.dunlin.node.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.ClientLink;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandRunner;
-import dev.dunlin.node.command.NativeCopy;
 import dev.dunlin.node.command.PropagationErrors;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.NativeCopy;
+import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.keyspace.Keyspace;

@@ -3,7 +3,7 @@ package dev.dunlin.node.upkeep;
 
 import dev.dunlin.node.client.ClientMemory;
 import dev.dunlin.node.command.CommandRunner;
-import dev.dunlin.node.command.KeyspaceStats;
+import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;

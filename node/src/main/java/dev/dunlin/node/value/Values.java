@@ -2,6 +2,22 @@
 package dev.dunlin.node.value;
 
 import dev.dunlin.node.keyspace.Keyspace;
+import dev.dunlin.node.value.collection.HashValue;
+import dev.dunlin.node.value.collection.ListValue;
+import dev.dunlin.node.value.collection.SetLimits;
+import dev.dunlin.node.value.collection.SetMember;
+import dev.dunlin.node.value.collection.SetValue;
+import dev.dunlin.node.value.collection.SortedSetValue;
+import dev.dunlin.node.value.sketch.BloomFilter;
+import dev.dunlin.node.value.sketch.CountMinSketch;
+import dev.dunlin.node.value.sketch.CuckooFilter;
+import dev.dunlin.node.value.sketch.HyperLogLog;
+import dev.dunlin.node.value.sketch.TDigest;
+import dev.dunlin.node.value.sketch.TopK;
+import dev.dunlin.node.value.stream.StreamBuilder;
+import dev.dunlin.node.value.stream.StreamValue;
+import dev.dunlin.node.value.vector.VectorSetBuilder;
+import dev.dunlin.node.value.vector.VectorSetValue;
 
 /// The flyweights that work on the values of a keyspace, one or more for each type.
 ///

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Typed values and their encodings in native memory.
 ///
-/// Read [OpenValue] first, how the value of a key is opened and used; then [HashValue], as an example of a type with two layouts;
-/// then [Listpack], the compact encoding in which most types begin.
+/// [Values] gives access to the values of each type. Then read `collection`, for hashes, lists, sets and sorted sets; then `encoding`, the
+/// compact encodings in which most types begin. `stream`, `sketch`, `vector`, `geo` and `string` have the other types.
 @NullMarked
 package dev.dunlin.node.value;
 

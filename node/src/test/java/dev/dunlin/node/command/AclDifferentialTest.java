@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.server.Families;
 import dev.dunlin.node.testkit.Seeds;
 import java.io.IOException;

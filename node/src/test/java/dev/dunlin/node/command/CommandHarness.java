@@ -4,6 +4,11 @@ package dev.dunlin.node.command;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.link.ClientLink;
+import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.log.WriteLog;
+import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.heap.HeapAccount;

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.server.Families;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.node.command.NativeCopy;
+import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.testkit.Seeds;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.node.command.CommandDocs;
+import dev.dunlin.node.command.docs.CommandDocs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

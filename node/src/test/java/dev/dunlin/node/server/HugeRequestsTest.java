@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandTable;
-import dev.dunlin.node.command.Flag;
+import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.server.HugeRequests.Size;
 import dev.dunlin.node.testkit.Seeds;
 import java.io.IOException;

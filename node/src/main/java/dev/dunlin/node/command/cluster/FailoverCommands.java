@@ -2,14 +2,14 @@
 package dev.dunlin.node.command.cluster;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.ADMIN;
-import static dev.dunlin.node.command.Flag.NOSCRIPT;
-import static dev.dunlin.node.command.Flag.STALE;
+import static dev.dunlin.node.command.args.Flag.ADMIN;
+import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.STALE;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.replication.Failover;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.ReplyWriter;

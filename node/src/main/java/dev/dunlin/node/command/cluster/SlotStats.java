@@ -2,8 +2,8 @@
 package dev.dunlin.node.command.cluster;
 
 import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.node.command.Args;
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.Comparator;

@@ -3,14 +3,14 @@ package dev.dunlin.node.command.cluster;
 
 import static dev.dunlin.node.command.Command.command;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.ClientWait;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.Flag;
 import dev.dunlin.node.command.NodeServices;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.replication.AckWaits;
 import dev.dunlin.node.replication.ReplicaAcks;
 import dev.dunlin.node.replication.Replication;

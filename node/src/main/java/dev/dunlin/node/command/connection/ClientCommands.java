@@ -3,18 +3,18 @@ package dev.dunlin.node.command.connection;
 
 import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.Command.container;
-import static dev.dunlin.node.command.Flag.ADMIN;
-import static dev.dunlin.node.command.Flag.LOADING;
-import static dev.dunlin.node.command.Flag.NOSCRIPT;
-import static dev.dunlin.node.command.Flag.STALE;
+import static dev.dunlin.node.command.args.Flag.ADMIN;
+import static dev.dunlin.node.command.args.Flag.LOADING;
+import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.ClientWait;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.connection;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.HelpText;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.util.List;
 

@@ -2,21 +2,21 @@
 package dev.dunlin.node.command.connection;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.ALLOW_BUSY;
-import static dev.dunlin.node.command.Flag.FAST;
-import static dev.dunlin.node.command.Flag.LOADING;
-import static dev.dunlin.node.command.Flag.NOSCRIPT;
-import static dev.dunlin.node.command.Flag.NO_AUTH;
-import static dev.dunlin.node.command.Flag.STALE;
+import static dev.dunlin.node.command.args.Flag.ALLOW_BUSY;
+import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.LOADING;
+import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.NO_AUTH;
+import static dev.dunlin.node.command.args.Flag.STALE;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.NodeServices;
-import dev.dunlin.node.command.Reach;
-import dev.dunlin.node.command.Secrets;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.Reach;
+import dev.dunlin.node.command.args.Secrets;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Version;
 import dev.dunlin.node.resp.ReplyWriter;

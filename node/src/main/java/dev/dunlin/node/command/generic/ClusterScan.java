@@ -6,14 +6,14 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.node.cluster.ClusterMember;
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.ScanOptions;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.support.ScanOptions;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.Glob;
+import dev.dunlin.node.value.string.Glob;
 import org.jspecify.annotations.Nullable;
 
 /// CLUSTERSCAN of Valkey 9.1 iterates over the keys of a whole cluster, in the order of the slots.

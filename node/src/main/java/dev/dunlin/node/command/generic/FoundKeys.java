@@ -2,8 +2,8 @@
 package dev.dunlin.node.command.generic;
 
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.HeapRoom;
-import dev.dunlin.node.command.ScanOptions;
+import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.support.ScanOptions;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.util.Arrays;

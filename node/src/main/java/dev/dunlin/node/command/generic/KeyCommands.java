@@ -2,17 +2,17 @@
 package dev.dunlin.node.command.generic;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.DENYOOM;
-import static dev.dunlin.node.command.Flag.FAST;
-import static dev.dunlin.node.command.Flag.READONLY;
-import static dev.dunlin.node.command.Flag.WRITE;
+import static dev.dunlin.node.command.args.Flag.DENYOOM;
+import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.WRITE;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.KeySpec;
-import dev.dunlin.node.command.Reach;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.args.Reach;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.TimedHash;
 import dev.dunlin.node.keyspace.ValueKind;
@@ -20,7 +20,7 @@ import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.HashValue;
+import dev.dunlin.node.value.collection.HashValue;
 import java.util.List;
 
 /// DEL, EXISTS, RENAME, COPY and the other commands about keys of any type, except for their expiry, iteration and internals.

@@ -2,22 +2,22 @@
 package dev.dunlin.node.command.generic;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.ASKING;
-import static dev.dunlin.node.command.Flag.DENYOOM;
-import static dev.dunlin.node.command.Flag.READONLY;
-import static dev.dunlin.node.command.Flag.WRITE;
+import static dev.dunlin.node.command.args.Flag.ASKING;
+import static dev.dunlin.node.command.args.Flag.DENYOOM;
+import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.WRITE;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.FieldExpiry;
-import dev.dunlin.node.command.Flag;
-import dev.dunlin.node.command.KeySpec;
 import dev.dunlin.node.command.MigrateRequest;
-import dev.dunlin.node.command.Secrets;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.args.Secrets;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.persistence.rdb.RdbRecord;
 import dev.dunlin.node.resp.ReplyWriter;

@@ -3,21 +3,21 @@ package dev.dunlin.node.command.generic;
 
 import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.Command.container;
-import static dev.dunlin.node.command.Flag.LOADING;
-import static dev.dunlin.node.command.Flag.READONLY;
-import static dev.dunlin.node.command.Flag.STALE;
+import static dev.dunlin.node.command.args.Flag.LOADING;
+import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.STALE;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.KeySpec;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.keyspace.AccessStamp;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.EncodingName;
+import dev.dunlin.node.value.encoding.EncodingName;
 import java.util.List;
 
 /// OBJECT: how a value is stored.

@@ -4,11 +4,11 @@ package dev.dunlin.node.command.generic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.EntryDump;
-import dev.dunlin.node.command.UnfinishedWork;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.link.UnfinishedWork;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.TimedHash;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.generic;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
@@ -14,14 +14,14 @@ import dev.dunlin.node.persistence.rdb.RdbValue;
 import dev.dunlin.node.persistence.rdb.Unsupported;
 import dev.dunlin.node.persistence.rdb.VectorElements;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.Blob;
-import dev.dunlin.node.value.HashValue;
-import dev.dunlin.node.value.ListValue;
-import dev.dunlin.node.value.OpenValue;
-import dev.dunlin.node.value.SortedSetValue;
-import dev.dunlin.node.value.StreamPart;
-import dev.dunlin.node.value.StreamValue;
-import dev.dunlin.node.value.VectorSetValue;
+import dev.dunlin.node.value.collection.HashValue;
+import dev.dunlin.node.value.collection.ListValue;
+import dev.dunlin.node.value.collection.OpenValue;
+import dev.dunlin.node.value.collection.SortedSetValue;
+import dev.dunlin.node.value.encoding.Blob;
+import dev.dunlin.node.value.stream.StreamPart;
+import dev.dunlin.node.value.stream.StreamValue;
+import dev.dunlin.node.value.vector.VectorSetValue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,17 +2,17 @@
 package dev.dunlin.node.command.generic;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.READONLY;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.KeySpec;
-import dev.dunlin.node.command.ScanOptions;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.support.ScanOptions;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.Glob;
+import dev.dunlin.node.value.string.Glob;
 import java.util.List;
 
 /// SCAN and KEYS: iterate over all keys, in steps or at once. CLUSTERSCAN is in [ClusterScan]; HSCAN, SSCAN and ZSCAN are with

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.generic;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.FieldExpiry;
-import dev.dunlin.node.command.HeapRoom;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.value.HashValue;
+import dev.dunlin.node.value.collection.HashValue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import org.jspecify.annotations.Nullable;

@@ -3,8 +3,8 @@ package dev.dunlin.node.command.generic;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.HeapRoom;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.offheap.Collation;
 import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;

@@ -3,11 +3,11 @@ package dev.dunlin.node.command.hash;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.Effects;
 import dev.dunlin.node.command.FieldExpiry;
-import dev.dunlin.node.value.HashValue;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.log.Effects;
+import dev.dunlin.node.value.collection.HashValue;
 import java.util.ArrayList;
 import java.util.List;
 

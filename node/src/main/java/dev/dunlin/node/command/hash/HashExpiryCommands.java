@@ -2,19 +2,19 @@
 package dev.dunlin.node.command.hash;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.DENYOOM;
-import static dev.dunlin.node.command.Flag.FAST;
-import static dev.dunlin.node.command.Flag.READONLY;
-import static dev.dunlin.node.command.Flag.WRITE;
+import static dev.dunlin.node.command.args.Flag.DENYOOM;
+import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.WRITE;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.ExpiryTime;
-import dev.dunlin.node.command.KeySpec;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.support.ExpiryTime;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.HashValue;
+import dev.dunlin.node.value.collection.HashValue;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.hash;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.FieldExpiry;
-import dev.dunlin.node.command.Lookup;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.support.Lookup;
 import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.value.HashValue;
 import dev.dunlin.node.value.Values;
+import dev.dunlin.node.value.collection.HashValue;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up the hashes that commands name.

@@ -2,17 +2,17 @@
 package dev.dunlin.node.command.list;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.BLOCKING;
-import static dev.dunlin.node.command.Flag.DENYOOM;
-import static dev.dunlin.node.command.Flag.MOVABLEKEYS;
-import static dev.dunlin.node.command.Flag.WRITE;
+import static dev.dunlin.node.command.args.Flag.BLOCKING;
+import static dev.dunlin.node.command.args.Flag.DENYOOM;
+import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
+import static dev.dunlin.node.command.args.Flag.WRITE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.KeySpec;
-import dev.dunlin.node.command.KeyWait;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.support.KeyWait;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.util.List;

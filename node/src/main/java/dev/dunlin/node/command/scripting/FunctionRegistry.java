@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.scripting;
 
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.KeyspaceStats;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.keyspace.FunctionLibraries;
 import dev.dunlin.node.lua.LuaFunction;

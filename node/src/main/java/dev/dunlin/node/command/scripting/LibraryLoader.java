@@ -3,7 +3,7 @@ package dev.dunlin.node.command.scripting;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.scripting.FunctionRegistry.Function;
 import dev.dunlin.node.command.scripting.FunctionRegistry.Library;
 import dev.dunlin.node.keyspace.FunctionLibraries;

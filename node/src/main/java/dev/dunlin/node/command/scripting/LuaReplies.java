@@ -3,7 +3,7 @@ package dev.dunlin.node.command.scripting;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.node.command.KeyspaceStats;
+import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.lua.LuaNumbers;
 import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;

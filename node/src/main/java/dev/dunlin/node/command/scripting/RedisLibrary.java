@@ -293,7 +293,8 @@ final class RedisLibrary {
     }
 
     /// {@return a table of the arguments from `first` to before `end`}
-    static LuaTable table(LuaState state, dev.dunlin.node.command.Args args, int first, int end) {
+    static LuaTable table(
+            LuaState state, dev.dunlin.node.command.args.Args args, int first, int end) {
         var table = new LuaTable(state, end - first, 0);
         for (int i = first; i < end; i++) {
             table.set(i - first + 1, CommandReplies.copy(args.address(i), args.bytes(i), state));

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.scripting;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.CommandRunner;
-import dev.dunlin.node.command.Flag;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.lua.LuaError;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.scripting;
 
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.RespError;
 import java.util.Collection;
 import java.util.List;

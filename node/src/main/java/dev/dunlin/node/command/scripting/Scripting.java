@@ -3,8 +3,8 @@ package dev.dunlin.node.command.scripting;
 
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.Handler;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.lua.LuaError;
 import dev.dunlin.node.lua.Ops;
 import dev.dunlin.node.resp.RespError;

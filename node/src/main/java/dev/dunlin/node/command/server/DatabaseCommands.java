@@ -2,16 +2,16 @@
 package dev.dunlin.node.command.server;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.FAST;
-import static dev.dunlin.node.command.Flag.READONLY;
-import static dev.dunlin.node.command.Flag.WRITE;
+import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.WRITE;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.Reach;
 import dev.dunlin.node.command.Watches;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.Reach;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.resp.ReplyWriter;

@@ -2,23 +2,23 @@
 package dev.dunlin.node.command.server;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.ADMIN;
-import static dev.dunlin.node.command.Flag.LOADING;
-import static dev.dunlin.node.command.Flag.NOSCRIPT;
-import static dev.dunlin.node.command.Flag.STALE;
+import static dev.dunlin.node.command.args.Flag.ADMIN;
+import static dev.dunlin.node.command.args.Flag.LOADING;
+import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.STALE;
 
 import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.EntryDump;
-import dev.dunlin.node.command.HelpText;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.EncodingName;
+import dev.dunlin.node.value.encoding.EncodingName;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Locale;

@@ -2,13 +2,13 @@
 package dev.dunlin.node.command.server;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.LOADING;
-import static dev.dunlin.node.command.Flag.STALE;
+import static dev.dunlin.node.command.args.Flag.LOADING;
+import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.observe.InfoSection;
 import dev.dunlin.node.observe.InfoSections;
 import dev.dunlin.node.resp.ReplyWriter;

@@ -2,7 +2,7 @@
 package dev.dunlin.node.command.server;
 
 import dev.dunlin.node.command.Client;
-import dev.dunlin.node.command.ClientWait;
+import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.resp.RespError;
 import java.util.function.Consumer;
 

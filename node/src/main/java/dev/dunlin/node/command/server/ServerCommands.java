@@ -2,18 +2,18 @@
 package dev.dunlin.node.command.server;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.ADMIN;
-import static dev.dunlin.node.command.Flag.FAST;
-import static dev.dunlin.node.command.Flag.LOADING;
-import static dev.dunlin.node.command.Flag.NOSCRIPT;
-import static dev.dunlin.node.command.Flag.READONLY;
-import static dev.dunlin.node.command.Flag.STALE;
+import static dev.dunlin.node.command.args.Flag.ADMIN;
+import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.LOADING;
+import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.config.Version;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

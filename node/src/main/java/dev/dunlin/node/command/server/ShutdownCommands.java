@@ -2,19 +2,19 @@
 package dev.dunlin.node.command.server;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.ADMIN;
-import static dev.dunlin.node.command.Flag.ALLOW_BUSY;
-import static dev.dunlin.node.command.Flag.LOADING;
-import static dev.dunlin.node.command.Flag.NOSCRIPT;
-import static dev.dunlin.node.command.Flag.NO_MULTI;
-import static dev.dunlin.node.command.Flag.STALE;
+import static dev.dunlin.node.command.args.Flag.ADMIN;
+import static dev.dunlin.node.command.args.Flag.ALLOW_BUSY;
+import static dev.dunlin.node.command.args.Flag.LOADING;
+import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.NO_MULTI;
+import static dev.dunlin.node.command.args.Flag.STALE;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
 import dev.dunlin.node.command.Shutdown;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.HashSet;

@@ -3,15 +3,15 @@ package dev.dunlin.node.command.server;
 
 import static dev.dunlin.node.command.Command.command;
 import static dev.dunlin.node.command.Command.container;
-import static dev.dunlin.node.command.Flag.ADMIN;
-import static dev.dunlin.node.command.Flag.LOADING;
-import static dev.dunlin.node.command.Flag.STALE;
+import static dev.dunlin.node.command.args.Flag.ADMIN;
+import static dev.dunlin.node.command.args.Flag.LOADING;
+import static dev.dunlin.node.command.args.Flag.STALE;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.HelpText;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.observe.CommandLog;
 import dev.dunlin.node.observe.CommandLog.Kind;
 import dev.dunlin.node.resp.ReplyWriter;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.set;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.HeapRoom;
-import dev.dunlin.node.command.WorkLimit;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.support.WorkLimit;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.SetMember;
-import dev.dunlin.node.value.SetValue;
+import dev.dunlin.node.value.collection.SetMember;
+import dev.dunlin.node.value.collection.SetValue;
 import java.util.Arrays;
 
 /// What intersections, unions and differences have in common: where their sets come from, and where the results go.

@@ -2,22 +2,22 @@
 package dev.dunlin.node.command.set;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.DENYOOM;
-import static dev.dunlin.node.command.Flag.FAST;
-import static dev.dunlin.node.command.Flag.MOVABLEKEYS;
-import static dev.dunlin.node.command.Flag.READONLY;
-import static dev.dunlin.node.command.Flag.WRITE;
+import static dev.dunlin.node.command.args.Flag.DENYOOM;
+import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
+import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.WRITE;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.ElementScan;
-import dev.dunlin.node.command.KeySpec;
-import dev.dunlin.node.command.ScanOptions;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.support.ElementScan;
+import dev.dunlin.node.command.support.ScanOptions;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.SetMember;
-import dev.dunlin.node.value.SetValue;
+import dev.dunlin.node.value.collection.SetMember;
+import dev.dunlin.node.value.collection.SetValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.set;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.SetMember;
-import dev.dunlin.node.value.SetValue;
+import dev.dunlin.node.value.collection.SetMember;
+import dev.dunlin.node.value.collection.SetValue;
 
 /// SDIFF and SDIFFSTORE: the members of the first set that are in none of the others.
 ///

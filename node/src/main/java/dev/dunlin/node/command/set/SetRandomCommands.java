@@ -3,15 +3,15 @@ package dev.dunlin.node.command.set;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.HeapRoom;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.SetMember;
-import dev.dunlin.node.value.SetValue;
+import dev.dunlin.node.value.collection.SetMember;
+import dev.dunlin.node.value.collection.SetValue;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.set;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.SetValue;
+import dev.dunlin.node.value.collection.SetValue;
 import java.util.Arrays;
 
 /// SUNION and SUNIONSTORE: the members of all sets are copied into one.

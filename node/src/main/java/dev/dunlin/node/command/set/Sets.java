@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.set;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.Lookup;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.support.Lookup;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.value.SetMember;
-import dev.dunlin.node.value.SetValue;
 import dev.dunlin.node.value.Values;
+import dev.dunlin.node.value.collection.SetMember;
+import dev.dunlin.node.value.collection.SetValue;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up the sets that commands name.

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sketch;
 
-import static dev.dunlin.node.command.Flag.DENYOOM;
-import static dev.dunlin.node.command.Flag.FAST;
-import static dev.dunlin.node.command.Flag.READONLY;
-import static dev.dunlin.node.command.Flag.WRITE;
+import static dev.dunlin.node.command.args.Flag.DENYOOM;
+import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.WRITE;
 import static dev.dunlin.node.command.sketch.Sketches.row;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.keyspace.SketchType;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.BloomFilter;
+import dev.dunlin.node.value.sketch.BloomFilter;
 import java.util.List;
 
 /// BF.ADD and the other commands about Bloom filters, except for BF.SCANDUMP and BF.LOADCHUNK.

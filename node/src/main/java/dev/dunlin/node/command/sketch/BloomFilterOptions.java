@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sketch;
 
-import static dev.dunlin.node.command.CommandException.check;
+import static dev.dunlin.node.command.args.CommandException.check;
 
-import dev.dunlin.node.command.Args;
+import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.resp.RespError;
 
 /// The options of BF.RESERVE and BF.INSERT: what a filter is like if it has to be created.

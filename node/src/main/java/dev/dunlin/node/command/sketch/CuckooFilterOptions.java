@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sketch;
 
-import dev.dunlin.node.command.Args;
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.CuckooFilter;
+import dev.dunlin.node.value.sketch.CuckooFilter;
 import java.util.Locale;
 
 /// The options of CF.RESERVE and CF.INSERT: what a filter is like if it has to be created.

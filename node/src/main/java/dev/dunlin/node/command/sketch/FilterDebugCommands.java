@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sketch;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.BloomFilter;
-import dev.dunlin.node.value.CuckooFilter;
+import dev.dunlin.node.value.sketch.BloomFilter;
+import dev.dunlin.node.value.sketch.CuckooFilter;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;

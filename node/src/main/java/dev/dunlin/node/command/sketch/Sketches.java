@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sketch;
 
-import static dev.dunlin.node.command.CommandException.check;
+import static dev.dunlin.node.command.args.CommandException.check;
 
 import dev.dunlin.node.acl.Need;
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.Flag;
 import dev.dunlin.node.command.Handler;
-import dev.dunlin.node.command.KeySpec;
-import dev.dunlin.node.command.Reach;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.args.Reach;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.keyspace.SketchType;
 import dev.dunlin.node.keyspace.ValueKind;
@@ -20,7 +20,7 @@ import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.SketchValue;
+import dev.dunlin.node.value.sketch.SketchValue;
 import java.util.Locale;
 import java.util.function.DoublePredicate;
 

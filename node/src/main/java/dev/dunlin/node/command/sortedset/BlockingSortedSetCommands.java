@@ -2,20 +2,20 @@
 package dev.dunlin.node.command.sortedset;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.BLOCKING;
-import static dev.dunlin.node.command.Flag.FAST;
-import static dev.dunlin.node.command.Flag.MOVABLEKEYS;
-import static dev.dunlin.node.command.Flag.WRITE;
+import static dev.dunlin.node.command.args.Flag.BLOCKING;
+import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
+import static dev.dunlin.node.command.args.Flag.WRITE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.KeySpec;
-import dev.dunlin.node.command.KeyWait;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.support.KeyWait;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.SortedSetValue;
+import dev.dunlin.node.value.collection.SortedSetValue;
 import java.util.List;
 
 /// BZPOPMIN, BZPOPMAX and BZMPOP: they take from one end of a sorted set, or wait until there is one.

@@ -2,24 +2,24 @@
 package dev.dunlin.node.command.sortedset;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.DENYOOM;
-import static dev.dunlin.node.command.Flag.MOVABLEKEYS;
-import static dev.dunlin.node.command.Flag.READONLY;
-import static dev.dunlin.node.command.Flag.WRITE;
+import static dev.dunlin.node.command.args.Flag.DENYOOM;
+import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
+import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.WRITE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.node.acl.Need;
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.KeySpec;
-import dev.dunlin.node.command.Reach;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.args.Reach;
 import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.Geohash;
-import dev.dunlin.node.value.SortedSetValue;
+import dev.dunlin.node.value.collection.SortedSetValue;
+import dev.dunlin.node.value.geo.Geohash;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;

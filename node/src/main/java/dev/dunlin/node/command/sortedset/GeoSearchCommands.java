@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sortedset;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.HeapRoom;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.GeoShape;
-import dev.dunlin.node.value.Geohash;
-import dev.dunlin.node.value.SortedSetBuilder;
-import dev.dunlin.node.value.SortedSetValue;
+import dev.dunlin.node.value.collection.SortedSetBuilder;
+import dev.dunlin.node.value.collection.SortedSetValue;
+import dev.dunlin.node.value.geo.GeoShape;
+import dev.dunlin.node.value.geo.Geohash;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,11 +2,11 @@
 package dev.dunlin.node.command.sortedset;
 
 import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.node.command.Args;
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.GeoShape;
-import dev.dunlin.node.value.Geohash;
+import dev.dunlin.node.value.geo.GeoShape;
+import dev.dunlin.node.value.geo.Geohash;
 import java.util.function.IntToLongFunction;
 
 /// The parsed arguments of GEOSEARCH, GEORADIUS or one of their variants.

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sortedset;
 
-import dev.dunlin.node.command.Args;
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.SortedSetValue;
+import dev.dunlin.node.value.collection.SortedSetValue;
 
 /// One end of a range of scores: `1.5`, `(1.5`, `-inf`.
 record ScoreBound(double score, boolean exclusive) {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sortedset;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.SortedSetValue;
+import dev.dunlin.node.value.collection.SortedSetValue;
 
 /// ZRANDMEMBER: `ZRANDMEMBER key [count [WITHSCORES]]`.
 final class SortedSetRandomCommand {

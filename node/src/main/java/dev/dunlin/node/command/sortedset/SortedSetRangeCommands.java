@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sortedset;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.SortedSetBuilder;
-import dev.dunlin.node.value.SortedSetValue;
+import dev.dunlin.node.value.collection.SortedSetBuilder;
+import dev.dunlin.node.value.collection.SortedSetValue;
 import org.jspecify.annotations.Nullable;
 
 /// Ranges of sorted sets, by rank, score or member: read, counted, stored and removed.

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sortedset;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.Lookup;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.support.Lookup;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.SortedSetBuilder;
-import dev.dunlin.node.value.SortedSetValue;
 import dev.dunlin.node.value.Values;
+import dev.dunlin.node.value.collection.SortedSetBuilder;
+import dev.dunlin.node.value.collection.SortedSetValue;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up the sorted sets that commands name.

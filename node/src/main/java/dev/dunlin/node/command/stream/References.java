@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.stream;
 
-import dev.dunlin.node.command.Args;
+import dev.dunlin.node.command.args.Args;
 import org.jspecify.annotations.Nullable;
 
 /// What becomes of a deleted entry that consumer groups have delivered and not acknowledged.

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.stream;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.HeapRoom;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.StreamCursor;
-import dev.dunlin.node.value.StreamGroups;
-import dev.dunlin.node.value.StreamId;
-import dev.dunlin.node.value.StreamValue;
+import dev.dunlin.node.value.stream.StreamCursor;
+import dev.dunlin.node.value.stream.StreamGroups;
+import dev.dunlin.node.value.stream.StreamId;
+import dev.dunlin.node.value.stream.StreamValue;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

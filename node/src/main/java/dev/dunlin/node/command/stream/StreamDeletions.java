@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.HeapRoom;
-import dev.dunlin.node.value.StreamGroups;
-import dev.dunlin.node.value.StreamId;
-import dev.dunlin.node.value.StreamValue;
+import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.value.stream.StreamGroups;
+import dev.dunlin.node.value.stream.StreamId;
+import dev.dunlin.node.value.stream.StreamValue;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

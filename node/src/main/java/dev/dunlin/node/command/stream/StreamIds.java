@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.stream;
 
-import dev.dunlin.node.command.Args;
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.StreamId;
+import dev.dunlin.node.value.stream.StreamId;
 
 /// Parses the stream ids that commands name.
 ///

@@ -2,22 +2,22 @@
 package dev.dunlin.node.command.stream;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.LOADING;
-import static dev.dunlin.node.command.Flag.READONLY;
-import static dev.dunlin.node.command.Flag.STALE;
+import static dev.dunlin.node.command.args.Flag.LOADING;
+import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.STALE;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.HelpText;
-import dev.dunlin.node.command.KeySpec;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.StreamCursor;
-import dev.dunlin.node.value.StreamGroups;
-import dev.dunlin.node.value.StreamId;
-import dev.dunlin.node.value.StreamValue;
+import dev.dunlin.node.value.stream.StreamCursor;
+import dev.dunlin.node.value.stream.StreamGroups;
+import dev.dunlin.node.value.stream.StreamId;
+import dev.dunlin.node.value.stream.StreamValue;
 import java.util.List;
 
 /// XINFO: what a stream, its groups and their consumers look like.

@@ -2,14 +2,14 @@
 package dev.dunlin.node.command.stream;
 
 import dev.dunlin.node.acl.Need;
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.KeySpec;
-import dev.dunlin.node.command.KeyWait;
-import dev.dunlin.node.command.Reach;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.KeySpec;
+import dev.dunlin.node.command.args.Reach;
+import dev.dunlin.node.command.support.KeyWait;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.StreamId;
+import dev.dunlin.node.value.stream.StreamId;
 import java.util.List;
 
 /// The parsed arguments of XREAD or XREADGROUP: the streams to read, the id to read after in each, and the

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.stream;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.Lookup;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.support.Lookup;
 import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.StreamCursor;
-import dev.dunlin.node.value.StreamId;
-import dev.dunlin.node.value.StreamIdText;
-import dev.dunlin.node.value.StreamValue;
 import dev.dunlin.node.value.Values;
+import dev.dunlin.node.value.stream.StreamCursor;
+import dev.dunlin.node.value.stream.StreamId;
+import dev.dunlin.node.value.stream.StreamIdText;
+import dev.dunlin.node.value.stream.StreamValue;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up the streams that commands name, and writes their entries to replies.

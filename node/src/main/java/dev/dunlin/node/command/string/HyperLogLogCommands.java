@@ -2,23 +2,23 @@
 package dev.dunlin.node.command.string;
 
 import static dev.dunlin.node.command.Command.command;
-import static dev.dunlin.node.command.Flag.ADMIN;
-import static dev.dunlin.node.command.Flag.DENYOOM;
-import static dev.dunlin.node.command.Flag.FAST;
-import static dev.dunlin.node.command.Flag.MAY_REPLICATE;
-import static dev.dunlin.node.command.Flag.READONLY;
-import static dev.dunlin.node.command.Flag.WRITE;
+import static dev.dunlin.node.command.args.Flag.ADMIN;
+import static dev.dunlin.node.command.args.Flag.DENYOOM;
+import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.MAY_REPLICATE;
+import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.WRITE;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
-import dev.dunlin.node.command.KeySpec;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.HyperLogLog;
-import dev.dunlin.node.value.HyperLogLogSelfTest;
+import dev.dunlin.node.value.sketch.HyperLogLog;
+import dev.dunlin.node.value.sketch.HyperLogLogSelfTest;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;

@@ -3,8 +3,8 @@ package dev.dunlin.node.command.string;
 
 import static dev.dunlin.node.command.CommandContext.MISSING;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.vector;
 
-import dev.dunlin.node.command.Args;
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.VectorSetValue;
+import dev.dunlin.node.value.vector.VectorSetValue;
 
 /// A vector in the arguments of a command: `FP32 blob`, or `VALUES count value ...`.
 ///

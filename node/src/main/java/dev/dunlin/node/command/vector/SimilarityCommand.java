@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.vector;
 
-import static dev.dunlin.node.command.CommandException.check;
+import static dev.dunlin.node.command.args.CommandException.check;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.VectorSearch;
-import dev.dunlin.node.value.VectorSetValue;
+import dev.dunlin.node.value.vector.VectorSearch;
+import dev.dunlin.node.value.vector.VectorSetValue;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;

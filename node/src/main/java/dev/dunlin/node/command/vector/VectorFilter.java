@@ -4,7 +4,7 @@ package dev.dunlin.node.command.vector;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.node.command.HeapRoom;
+import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.vector.FilterTerm.Numeric;
 import dev.dunlin.node.command.vector.FilterTerm.Operator;
 import dev.dunlin.node.heap.HeapBudget;

@@ -2,23 +2,23 @@
 package dev.dunlin.node.command.vector;
 
 import static dev.dunlin.node.command.Command.ofModule;
-import static dev.dunlin.node.command.CommandException.check;
-import static dev.dunlin.node.command.Flag.DENYOOM;
-import static dev.dunlin.node.command.Flag.FAST;
-import static dev.dunlin.node.command.Flag.READONLY;
-import static dev.dunlin.node.command.Flag.WRITE;
+import static dev.dunlin.node.command.args.CommandException.check;
+import static dev.dunlin.node.command.args.Flag.DENYOOM;
+import static dev.dunlin.node.command.args.Flag.FAST;
+import static dev.dunlin.node.command.args.Flag.READONLY;
+import static dev.dunlin.node.command.args.Flag.WRITE;
 
-import dev.dunlin.node.command.Args;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.command.CommandException;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.VectorMath;
-import dev.dunlin.node.value.VectorSetValue;
+import dev.dunlin.node.value.vector.VectorMath;
+import dev.dunlin.node.value.vector.VectorSetValue;
 import java.util.List;
 import java.util.Locale;
 

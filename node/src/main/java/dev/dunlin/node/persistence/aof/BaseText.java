@@ -13,7 +13,7 @@ import dev.dunlin.node.persistence.rdb.RdbSource;
 import dev.dunlin.node.persistence.rdb.RdbValue;
 import dev.dunlin.node.persistence.rdb.ValueCommands;
 import dev.dunlin.node.persistence.rdb.VectorElements;
-import dev.dunlin.node.value.Blob;
+import dev.dunlin.node.value.encoding.Blob;
 import io.netty.buffer.ByteBuf;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
-import dev.dunlin.node.value.Blob;
+import dev.dunlin.node.value.encoding.Blob;
 
-/// The elements of a listpack that was read into memory. For the layout see [dev.dunlin.node.value.Listpack].
+/// The elements of a listpack that was read into memory. For the layout see [dev.dunlin.node.value.encoding.Listpack].
 final class ListpackElements extends PackedElements {
     private static final int HEADER_BYTES = 6;
     private static final int COUNT_UNKNOWN = 0xffff;

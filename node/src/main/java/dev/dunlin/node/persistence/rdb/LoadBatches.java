@@ -2,8 +2,8 @@
 package dev.dunlin.node.persistence.rdb;
 
 import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.node.value.Blob;
-import dev.dunlin.node.value.StreamPart;
+import dev.dunlin.node.value.encoding.Blob;
+import dev.dunlin.node.value.stream.StreamPart;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
-import dev.dunlin.node.value.Blob;
-import dev.dunlin.node.value.StreamPart;
+import dev.dunlin.node.value.encoding.Blob;
+import dev.dunlin.node.value.stream.StreamPart;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

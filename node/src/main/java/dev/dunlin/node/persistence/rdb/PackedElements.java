@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
-import dev.dunlin.node.value.Blob;
-import dev.dunlin.node.value.IntegerText;
+import dev.dunlin.node.value.encoding.Blob;
+import dev.dunlin.node.value.encoding.IntegerText;
 import java.nio.ByteBuffer;
 
 /// Elements packed in one blob. All of it is checked when this object is created, so reading the elements cannot fail.

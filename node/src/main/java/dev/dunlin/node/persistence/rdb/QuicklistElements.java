@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
-import dev.dunlin.node.value.Blob;
+import dev.dunlin.node.value.encoding.Blob;
 import java.io.IOException;
 
 /// The elements of a list that is stored as a series of nodes: packed blobs or, for large ones, single elements.

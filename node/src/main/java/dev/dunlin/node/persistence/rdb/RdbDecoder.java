@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.persistence.codec.Lzf;
-import dev.dunlin.node.value.Blob;
-import dev.dunlin.node.value.IntegerText;
+import dev.dunlin.node.value.encoding.Blob;
+import dev.dunlin.node.value.encoding.IntegerText;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package dev.dunlin.node.persistence.rdb;
 
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.persistence.codec.Lzf;
-import dev.dunlin.node.value.IntegerText;
+import dev.dunlin.node.value.encoding.IntegerText;
 import io.netty.buffer.ByteBuf;
 import java.util.function.LongConsumer;
 

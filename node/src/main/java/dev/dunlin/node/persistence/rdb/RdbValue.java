@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
-import dev.dunlin.node.value.Blob;
-import dev.dunlin.node.value.SortedSetValue;
-import dev.dunlin.node.value.StreamPart;
+import dev.dunlin.node.value.collection.SortedSetValue;
+import dev.dunlin.node.value.encoding.Blob;
+import dev.dunlin.node.value.stream.StreamPart;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

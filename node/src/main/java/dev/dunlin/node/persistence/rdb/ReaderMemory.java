@@ -2,7 +2,7 @@
 package dev.dunlin.node.persistence.rdb;
 
 import dev.dunlin.node.offheap.MappedBuffer;
-import dev.dunlin.node.value.Blob;
+import dev.dunlin.node.value.encoding.Blob;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
-import dev.dunlin.node.value.Blob;
-import dev.dunlin.node.value.StreamPart;
+import dev.dunlin.node.value.encoding.Blob;
+import dev.dunlin.node.value.stream.StreamPart;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads the entries of a stream's node that comes from a file. For the layout see [dev.dunlin.node.value.StreamListpack].
+/// Reads the entries of a stream's node that comes from a file. For the layout see [dev.dunlin.node.value.stream.StreamListpack].
 public final class StreamEntries {
     private static final int DELETED_FLAG = 1;
     private static final int SAME_FIELDS_FLAG = 2;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
-import dev.dunlin.node.value.Blob;
+import dev.dunlin.node.value.encoding.Blob;
 
 /// Checks whether a listpack is a valid node of a stream, so that code which reads the node later does not have to. For the
-/// layout see [dev.dunlin.node.value.StreamListpack].
+/// layout see [dev.dunlin.node.value.stream.StreamListpack].
 final class StreamNodeCheck {
     private static final int DELETED_FLAG = 1;
     private static final int SAME_FIELDS_FLAG = 2;

@@ -3,8 +3,8 @@ package dev.dunlin.node.persistence.rdb;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.node.value.Blob;
-import dev.dunlin.node.value.StreamPart;
+import dev.dunlin.node.value.encoding.Blob;
+import dev.dunlin.node.value.stream.StreamPart;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,7 +2,7 @@
 package dev.dunlin.node.persistence.rdb;
 
 import dev.dunlin.node.keyspace.SketchType;
-import dev.dunlin.node.value.Blob;
+import dev.dunlin.node.value.encoding.Blob;
 import java.io.IOException;
 
 /// Starts to read a value of any type: checks what can be checked at once, and leaves the rest to the cursor.

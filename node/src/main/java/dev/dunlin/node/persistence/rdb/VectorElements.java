@@ -2,10 +2,10 @@
 package dev.dunlin.node.persistence.rdb;
 
 import dev.dunlin.node.keyspace.VectorLayout;
-import dev.dunlin.node.value.Blob;
-import dev.dunlin.node.value.VectorMath;
-import dev.dunlin.node.value.VectorSetBuilder;
-import dev.dunlin.node.value.VectorSetValue;
+import dev.dunlin.node.value.encoding.Blob;
+import dev.dunlin.node.value.vector.VectorMath;
+import dev.dunlin.node.value.vector.VectorSetBuilder;
+import dev.dunlin.node.value.vector.VectorSetValue;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -5,7 +5,7 @@ import dev.dunlin.node.keyspace.VectorLayout;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.Memory;
-import dev.dunlin.node.value.VectorMath;
+import dev.dunlin.node.value.vector.VectorMath;
 import io.netty.buffer.ByteBuf;
 
 /// Writes vector sets as Redis's module `vectorset` does, each field behind an opcode.

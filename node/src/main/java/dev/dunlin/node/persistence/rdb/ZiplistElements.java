@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
-import dev.dunlin.node.value.Blob;
+import dev.dunlin.node.value.encoding.Blob;
 
 /// The elements of a ziplist, in which Redis before 7.0 packed small collections.
 ///

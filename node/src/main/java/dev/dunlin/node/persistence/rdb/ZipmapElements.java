@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
-import dev.dunlin.node.value.Blob;
+import dev.dunlin.node.value.encoding.Blob;
 
 /// The fields and values of a zipmap, alternating. Redis up to 2.4 packed small hashes in zipmaps.
 ///

@@ -18,9 +18,9 @@ import dev.dunlin.node.persistence.rdb.RdbWriter;
 import dev.dunlin.node.persistence.rdb.SketchRecord;
 import dev.dunlin.node.persistence.rdb.VectorSetRecord;
 import dev.dunlin.node.replication.DataFormat;
-import dev.dunlin.node.value.HashValue;
-import dev.dunlin.node.value.ListValue;
-import dev.dunlin.node.value.Pack;
+import dev.dunlin.node.value.collection.HashValue;
+import dev.dunlin.node.value.collection.ListValue;
+import dev.dunlin.node.value.encoding.Pack;
 import io.netty.buffer.ByteBuf;
 
 /// Writes entries of the keyspace as RDB records and DUMP values, directly from native memory.

@@ -6,10 +6,10 @@ import dev.dunlin.node.keyspace.StreamLayout;
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.NodeChain;
 import dev.dunlin.node.persistence.rdb.RdbEncoder;
-import dev.dunlin.node.value.StreamGroups;
-import dev.dunlin.node.value.StreamId;
-import dev.dunlin.node.value.StreamListpack;
-import dev.dunlin.node.value.StreamNode;
+import dev.dunlin.node.value.stream.StreamGroups;
+import dev.dunlin.node.value.stream.StreamId;
+import dev.dunlin.node.value.stream.StreamListpack;
+import dev.dunlin.node.value.stream.StreamNode;
 import io.netty.buffer.ByteBuf;
 
 /// Writes streams as an RDB file contains them: first the nodes, and then ids, counters and consumer groups.

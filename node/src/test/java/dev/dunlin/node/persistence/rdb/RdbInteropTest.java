@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.node.testkit.Seeds;
-import dev.dunlin.node.value.Listpack;
-import dev.dunlin.node.value.ListpackElement;
+import dev.dunlin.node.value.encoding.Listpack;
+import dev.dunlin.node.value.encoding.ListpackElement;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;

@@ -4,7 +4,7 @@ package dev.dunlin.node.persistence.rdb;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
-import dev.dunlin.node.value.Blob;
+import dev.dunlin.node.value.encoding.Blob;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command.link;
+
+import dev.dunlin.node.pubsub.Subscriber;
+import dev.dunlin.node.replication.ReplicaSession;
+import dev.dunlin.node.resp.ReplyWriter;
+import java.util.function.Consumer;
+
+/// The connection of a `Client`, as commands see it.
+///
+/// Thread: called on the node's loop.
+public interface ClientLink extends Subscriber.Outlet {
+    /// The link of a client that stands for the node itself: there is no socket.
+    ClientLink NONE = new NoLink();
+
+    /// {@return the peer's address as `ip:port`}
+    String peerAddress();
+
+    /// {@return our own address as `ip:port`}
+    String localAddress();
+
+    boolean usesTls();
+
+    boolean usesUnixSocket();
+
+    /// {@return the socket's file descriptor, or -1 when the transport does not tell it}
+    int descriptor();
+
+    /// Sends something that is not the reply to the running command, such as a line of MONITOR. It leaves together with the
+    /// replies of this turn. While a batch of commands is running, it is written only after that batch.
+    @Override
+    void send(Consumer<ReplyWriter> reply);
+
+    /// Ends a blocked command with this reply, then runs the commands that the client has sent meanwhile. While a batch of
+    /// commands is running, this happens only after that batch.
+    void endWait(Consumer<ReplyWriter> reply);
+
+    /// Sends the replies that this client's batch has produced so far. To be called before sending anything that does not go
+    /// through the reply writer, such as the stream to a replica. If the replies may not leave yet, the connection is closed.
+    void flushReplies();
+
+    /// Runs the commands that came in while the client was blocked.
+    void resume();
+
+    /// Closes the connection, dropping what was not sent yet.
+    @Override
+    void close();
+
+    /// Closes the connection if more is waiting to be sent than
+    /// `client-output-buffer-limit normal` allows. Does nothing for a replica.
+    void limitOutput();
+
+    /// {@return the connection in its role as a replica; created by the first call}
+    ReplicaSession replicaSession();
+
+    /// {@return bytes received that no command has consumed yet}
+    long queryBufferBytes();
+
+    /// {@return how many more bytes would fit into the memory that is set aside for them}
+    long queryBufferFreeBytes();
+
+    /// {@return bytes of replies that are waiting to be sent}
+    long outputBufferBytes();
+
+    /// {@return for how many milliseconds the client has read nothing although replies are waiting for it} This is only noticed
+    /// by calling the method, so the time counts from the first call that found the client in this state.
+    long takesNothingMs();
+}

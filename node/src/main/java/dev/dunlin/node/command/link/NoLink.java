@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command.link;
+
+import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.node.replication.ReplicaSession;
+import dev.dunlin.node.resp.ReplyWriter;
+import java.util.function.Consumer;
+
+/// The link of a client that gets no replies.
+///
+/// Thread: called on the node's loop.
+public class NoLink implements ClientLink {
+    @Override
+    public String peerAddress() {
+        return "";
+    }
+
+    @Override
+    public String localAddress() {
+        return "";
+    }
+
+    @Override
+    public boolean usesTls() {
+        return false;
+    }
+
+    @Override
+    public boolean usesUnixSocket() {
+        return false;
+    }
+
+    @Override
+    public int descriptor() {
+        return -1;
+    }
+
+    @Override
+    public void send(Consumer<ReplyWriter> reply) {}
+
+    @Override
+    public void endWait(Consumer<ReplyWriter> reply) {}
+
+    @Override
+    public void flushReplies() {}
+
+    @Override
+    public void resume() {}
+
+    @Override
+    public void close() {}
+
+    @Override
+    public void limitOutput() {}
+
+    @Override
+    public ReplicaSession replicaSession() {
+        throw Invariant.broken("the node itself is nobody's replica");
+    }
+
+    @Override
+    public long queryBufferBytes() {
+        return 0;
+    }
+
+    @Override
+    public long queryBufferFreeBytes() {
+        return 0;
+    }
+
+    @Override
+    public long outputBufferBytes() {
+        return 0;
+    }
+
+    @Override
+    public long takesNothingMs() {
+        return 0;
+    }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command.stats;
+
+/// Periods in which clients had to wait, because a primary was not sure that it still was one.
+///
+/// Thread: owned by the node's loop.
+public final class LeaseWaits {
+    private static final long NONE = -1;
+
+    private long count;
+    private long longestMs;
+    private long sinceMs = NONE;
+
+    /// A client has to wait.
+    public void begin(long steadyMs) {
+        if (sinceMs == NONE) {
+            sinceMs = steadyMs;
+            count++;
+        }
+    }
+
+    /// No client has to wait any more.
+    public void end(long steadyMs) {
+        if (sinceMs != NONE) {
+            longestMs = Math.max(longestMs, steadyMs - sinceMs);
+            sinceMs = NONE;
+        }
+    }
+
+    public long count() {
+        return count;
+    }
+
+    /// {@return the length of the longest period, the current one included}
+    public long longestMs(long steadyMs) {
+        return sinceMs == NONE ? longestMs : Math.max(longestMs, steadyMs - sinceMs);
+    }
+
+    void reset() {
+        count = 0;
+        longestMs = 0;
+    }
+}

@@ -1,0 +1,380 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.value.sketch;
+
+import dev.dunlin.node.keyspace.Keyspace;
+import dev.dunlin.node.keyspace.SketchType;
+import dev.dunlin.node.offheap.Memory;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Comparator;
+
+/// A t-digest: estimates how numbers are distributed, best at both ends.
+///
+/// Numbers that lie near each other are merged into a node with their mean and their count, the weight. New ones are only noted,
+/// and merged when there is no more room or somebody asks. Formulas and limits are those of RedisBloom.
+///
+/// ```
+/// | code | compression | min | max | room | merged nodes | new nodes | merges | merged weight | new weight | mean... | weight... |
+/// ```
+///
+/// Thread: owned by the node's loop.
+public final class TDigest extends SketchValue {
+    private static final int COMPRESSION = 0;
+    private static final int MIN = 1;
+    private static final int MAX = 2;
+    private static final int ROOM = 3;
+    private static final int MERGED = 4;
+    private static final int NEW = 5;
+    private static final int MERGES = 6;
+    private static final int MERGED_WEIGHT = 7;
+    private static final int NEW_WEIGHT = 8;
+    private static final int NODES = FIRST + 9 * 8;
+
+    /// What the structure of RedisBloom takes besides the nodes, as TDIGEST.INFO reports it.
+    private static final int REPORTED_HEADER_BYTES = 8;
+
+    public TDigest(Keyspace keyspace) {
+        super(keyspace, SketchType.T_DIGEST);
+    }
+
+    private static long room(long compression) {
+        return 6 * compression + 10;
+    }
+
+    /// {@return how long a new value is; may be more than is allowed}
+    public static long bytesFor(long compression) {
+        return compression > BYTES_MAX ? Long.MAX_VALUE : NODES + 16 * room(compression);
+    }
+
+    /// Prepares a value that was created with [#bytesFor] bytes.
+    public void initialize(long compression) {
+        set(COMPRESSION, (double) compression);
+        field(ROOM, room(compression));
+        clear();
+    }
+
+    /// Forgets all numbers.
+    public void reset() {
+        beforeChange();
+        clear();
+    }
+
+    private void clear() {
+        Memory.fill(value() + NODES, bytes() - NODES, (byte) 0);
+        set(MIN, Double.MAX_VALUE);
+        set(MAX, -Double.MAX_VALUE);
+        field(MERGED, 0);
+        field(NEW, 0);
+        field(MERGES, 0);
+        set(MERGED_WEIGHT, 0);
+        set(NEW_WEIGHT, 0);
+    }
+
+    private double get(int number) {
+        return Double.longBitsToDouble(field(number));
+    }
+
+    private void set(int number, double newValue) {
+        field(number, Double.doubleToRawLongBits(newValue));
+    }
+
+    public long compression() {
+        return (long) get(COMPRESSION);
+    }
+
+    public double min() {
+        return get(MIN);
+    }
+
+    public double max() {
+        return get(MAX);
+    }
+
+    public int room() {
+        return (int) field(ROOM);
+    }
+
+    public int mergedNodes() {
+        return (int) field(MERGED);
+    }
+
+    public int newNodes() {
+        return (int) field(NEW);
+    }
+
+    public long merges() {
+        return field(MERGES);
+    }
+
+    public long mergedWeight() {
+        return (long) get(MERGED_WEIGHT);
+    }
+
+    public long newWeight() {
+        return (long) get(NEW_WEIGHT);
+    }
+
+    /// {@return how many numbers were added}
+    public long size() {
+        return mergedWeight() + newWeight();
+    }
+
+    /// {@return the size in bytes that RedisBloom reports for such a digest}
+    public long reportedBytes() {
+        return REPORTED_HEADER_BYTES + 16L * room();
+    }
+
+    /// Adds the nodes of another digest.
+    public void addAll(Nodes nodes) {
+        merge();
+        for (int i = 0; i < nodes.means().length; i++) {
+            add(nodes.means()[i], nodes.weights()[i]);
+        }
+    }
+
+    /// Adds a number `weight` times.
+    ///
+    /// @return false if there is no room for it
+    public boolean add(double number, double weight) {
+        beforeChange();
+        if (mergedNodes() + newNodes() >= room() - 1) {
+            merge();
+        }
+        int index = mergedNodes() + newNodes();
+        if (index >= room()) {
+            return false;
+        }
+        set(MIN, Math.min(min(), number));
+        set(MAX, Math.max(max(), number));
+        long mean = value() + NODES + 8L * index;
+        Memory.putLong(mean, Double.doubleToRawLongBits(number));
+        Memory.putLong(mean + 8L * room(), Double.doubleToRawLongBits(weight));
+        field(NEW, newNodes() + 1L);
+        set(NEW_WEIGHT, get(NEW_WEIGHT) + weight);
+        return true;
+    }
+
+    /// The nodes of a digest, copied.
+    ///
+    /// @param size sum of all weights
+    @SuppressWarnings("ArrayRecordComponent") // Handed over, and not compared.
+    public record Nodes(double[] means, double[] weights, double size, double min, double max) {}
+
+    /// {@return the merged nodes, in ascending order; merges new ones first}
+    ///
+    /// As in RedisBloom, a single number is not merged, so there are no nodes.
+    public Nodes nodes() {
+        beforeChange();
+        merge();
+        return firstNodes(mergedNodes());
+    }
+
+    /// {@return the same nodes for another digest, with a single number that is not merged}
+    public Nodes allNodes() {
+        beforeChange();
+        merge();
+        return firstNodes(mergedNodes() + newNodes());
+    }
+
+    private Nodes firstNodes(int count) {
+        double[] means = doubles(value() + NODES, count);
+        double[] weights = doubles(value() + NODES + 8L * room(), count);
+        return new Nodes(means, weights, get(MERGED_WEIGHT), min(), max());
+    }
+
+    private void merge() {
+        merge(value());
+    }
+
+    /// Merges what is new in the value at this address, so that it can be written to a file, which has only merged nodes. That
+    /// includes a single number.
+    public static void mergeToWrite(long value) {
+        merge(value);
+        if (number(value, NEW) > 0) {
+            put(value, MERGED, number(value, NEW));
+            put(value, MERGED_WEIGHT, number(value, NEW_WEIGHT));
+            put(value, NEW, 0);
+            put(value, NEW_WEIGHT, 0);
+        }
+    }
+
+    private static long number(long value, int field) {
+        return Memory.getLong(value + FIRST + 8L * field);
+    }
+
+    private static void put(long value, int field, long number) {
+        Memory.putLong(value + FIRST + 8L * field, number);
+    }
+
+    private static double[] doubles(long address, int count) {
+        double[] copy = new double[count];
+        for (int i = 0; i < count; i++) {
+            copy[i] = Double.longBitsToDouble(Memory.getLong(address + 8L * i));
+        }
+        return copy;
+    }
+
+    /// Two neighbours become one node if that one's weight is small enough for its place: heavy nodes are allowed in the middle.
+    private static void merge(long value) {
+        double size =
+                Double.longBitsToDouble(number(value, MERGED_WEIGHT))
+                        + Double.longBitsToDouble(number(value, NEW_WEIGHT));
+        if (number(value, NEW) == 0 || size <= 1) {
+            return;
+        }
+        int count = (int) (number(value, MERGED) + number(value, NEW));
+        long meansAt = value + NODES;
+        long weightsAt = meansAt + 8 * number(value, ROOM);
+        double[] means = doubles(meansAt, count);
+        double[] weights = doubles(weightsAt, count);
+        NodeSort.sort(means, weights);
+        double normalizer =
+                Double.longBitsToDouble(number(value, COMPRESSION))
+                        / (2 * Math.PI * size * Math.log(size));
+        int last = 0;
+        double before = 0;
+        for (int i = 1; i < count; i++) {
+            double together = weights[last] + weights[i];
+            double limit = together * normalizer;
+            double from = before / size;
+            double to = (before + together) / size;
+            if (limit <= from * (1 - from) && limit <= to * (1 - to)) {
+                weights[last] += weights[i];
+                means[last] += (means[i] - means[last]) * weights[i] / weights[last];
+            } else {
+                before += weights[last];
+                last++;
+                weights[last] = weights[i];
+                means[last] = means[i];
+            }
+        }
+        Arrays.fill(means, last + 1, count, 0);
+        Arrays.fill(weights, last + 1, count, 0);
+        for (int i = 0; i < count; i++) {
+            Memory.putLong(meansAt + 8L * i, Double.doubleToRawLongBits(means[i]));
+            Memory.putLong(weightsAt + 8L * i, Double.doubleToRawLongBits(weights[i]));
+        }
+        put(value, MERGED, last + 1);
+        put(value, MERGED_WEIGHT, Double.doubleToRawLongBits(size));
+        put(value, NEW, 0);
+        put(value, NEW_WEIGHT, 0);
+        put(value, MERGES, number(value, MERGES) + 1);
+    }
+
+    /// Adds the node of a single number, which RedisBloom leaves out of its files; it is the lowest and the highest.
+    public static void addSingle(ByteBuffer in) {
+        if (in.getLong(FIRST + 8 * MERGED) == 0
+                && in.getLong(FIRST + 8 * NEW) == 1
+                && in.getDouble(FIRST + 8 * NEW_WEIGHT) == 1
+                && in.getLong(FIRST + 8 * ROOM) > 1) {
+            in.putLong(FIRST + 8 * MERGED, 1).putDouble(FIRST + 8 * MERGED_WEIGHT, 1);
+            in.putLong(FIRST + 8 * NEW, 0).putDouble(FIRST + 8 * NEW_WEIGHT, 0);
+            in.putDouble(NODES, in.getDouble(FIRST + 8 * MIN));
+            in.putDouble(NODES + 8 * (int) in.getLong(FIRST + 8 * ROOM), 1);
+        }
+    }
+
+    /// {@return whether the fields of a value from elsewhere fit together}
+    public static boolean isValid(ByteBuffer in) {
+        double compression = in.getDouble(FIRST + 8 * COMPRESSION);
+        long room = in.getLong(FIRST + 8 * ROOM);
+        long merged = in.getLong(FIRST + 8 * MERGED);
+        double weight = in.getDouble(FIRST + 8 * MERGED_WEIGHT);
+        if (in.limit() > BYTES_MAX
+                || !(compression >= 1 && compression <= BYTES_MAX)
+                || room != room((long) compression)
+                || in.getLong(FIRST + 8 * NEW) != 0
+                || in.getLong(FIRST + 8 * NEW_WEIGHT) != 0
+                || merged < 0
+                || merged >= room - 1) {
+            return false;
+        }
+        double sum = 0;
+        for (int i = 0; i < merged; i++) {
+            double mean = in.getDouble(NODES + 8 * i);
+            double own = in.getDouble(NODES + 8 * (int) room + 8 * i);
+            if (!Double.isFinite(mean) || !(own >= 1)) {
+                return false;
+            }
+            sum += own;
+        }
+        return sum == weight && weight <= Long.MAX_VALUE;
+    }
+
+    /// Sorts nodes by their means. Nodes with the same mean must come in the order that RedisBloom gives them, because it decides
+    /// which are merged.
+    private static final class NodeSort {
+        /// Above this, many equal numbers would take too long, and their order matters little.
+        private static final int QUICK_MAX = 8192;
+
+        private final double[] means;
+        private final double[] weights;
+
+        private NodeSort(double[] means, double[] weights) {
+            this.means = means;
+            this.weights = weights;
+        }
+
+        static void sort(double[] means, double[] weights) {
+            if (means.length <= QUICK_MAX) {
+                new NodeSort(means, weights).quick(0, means.length - 1);
+                return;
+            }
+            Integer[] order = new Integer[means.length];
+            Arrays.setAll(order, i -> i);
+            double[] oldMeans = means.clone();
+            double[] oldWeights = weights.clone();
+            Arrays.sort(order, Comparator.comparingDouble(i -> oldMeans[i]));
+            for (int i = 0; i < order.length; i++) {
+                means[i] = oldMeans[order[i]];
+                weights[i] = oldWeights[order[i]];
+            }
+        }
+
+        /// Quicksort with the middle as pivot. Only the shorter part is a call of its own, so the stack stays short.
+        private void quick(int first, int last) {
+            int from = first;
+            int to = last;
+            while (from < to) {
+                if (to - from == 1) {
+                    if (means[from] > means[to]) {
+                        swap(from, to);
+                    }
+                    return;
+                }
+                int pivot = partition(from, to);
+                if (pivot - from < to - pivot) {
+                    quick(from, pivot - 1);
+                    from = pivot + 1;
+                } else {
+                    quick(pivot + 1, to);
+                    to = pivot - 1;
+                }
+            }
+        }
+
+        private int partition(int from, int to) {
+            int middle = (from + to) / 2;
+            double pivot = means[middle];
+            swap(middle, to);
+            int next = from;
+            for (int i = from; i < to; i++) {
+                if (means[i] < pivot) {
+                    swap(next, i);
+                    next++;
+                }
+            }
+            swap(next, to);
+            return next;
+        }
+
+        private void swap(int left, int right) {
+            double mean = means[left];
+            double weight = weights[left];
+            means[left] = means[right];
+            weights[left] = weights[right];
+            means[right] = mean;
+            weights[right] = weight;
+        }
+    }
+}
