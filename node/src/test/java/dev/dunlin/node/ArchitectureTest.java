@@ -190,8 +190,8 @@ class ArchitectureTest {
                     "MemoryLimit",
                     "Defragmentation",
                     "KeyBatch",
-                    "SlotMoves",
-                    "SlotSender",
+                    "SlotMigrator",
+                    "MigrationSource",
                     "CheckRdb");
 
     private static boolean isAboutDates(JavaClass subject) {

@@ -52,7 +52,8 @@ final class Admission {
     private final CommandProcessor processor;
     private final KeyspaceStats stats;
     private final FileHandles handles;
-    private final StrangerRoom strangers = new StrangerRoom(BufferShares.ofProcess().clientBytes());
+    private final UnauthenticatedBuffers unauthenticated =
+            new UnauthenticatedBuffers(BufferShares.ofProcess().clientBytes());
     private int tlsRefusals;
 
     Admission(
@@ -91,7 +92,7 @@ final class Admission {
                             registry,
                             processor,
                             new ClientSocket(channel, tls, unixSocket),
-                            strangers,
+                            unauthenticated,
                             loop.steadyMs());
             registry.add(connection.client());
             channel.pipeline().addLast(connection);

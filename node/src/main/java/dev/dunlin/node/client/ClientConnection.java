@@ -46,7 +46,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     private final CommandProcessor processor;
     private final ClientSocket socket;
     private final Channel channel;
-    private final StrangerRoom strangers;
+    private final UnauthenticatedBuffers unauthenticated;
     private final Client client;
     private final RequestParser parser = new RequestParser();
 
@@ -73,8 +73,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     /// or because too many replies wait for the disk.
     private boolean withheld;
 
-    /// What [StrangerRoom] has counted for this client.
-    private long strangerBytes;
+    /// What [UnauthenticatedBuffers] has counted for this client.
+    private long unauthenticatedBytes;
 
     /// When the client last sent something, or was sent a reply.
     private long activeAtMs;
@@ -86,13 +86,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
             ClientRegistry registry,
             CommandProcessor processor,
             ClientSocket socket,
-            StrangerRoom strangers,
+            UnauthenticatedBuffers unauthenticated,
             long steadyMs) {
         this.registry = registry;
         this.processor = processor;
         this.socket = socket;
         this.channel = socket.channel();
-        this.strangers = strangers;
+        this.unauthenticated = unauthenticated;
         this.activeAtMs = steadyMs;
         this.replies = new OutgoingReplies(channel);
         this.client =
@@ -122,19 +122,19 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         activeAtMs = processor.steadyMs();
-        holdAsStranger(isStranger() && !closed ? client.memoryBytes() : 0);
+        countUnauthenticated(isUnauthenticated() && !closed ? client.memoryBytes() : 0);
     }
 
     /// {@return whether the client has yet to show who it is}
-    boolean isStranger() {
+    boolean isUnauthenticated() {
         return socket.isInHandshake()
                 || (!client.authenticated() && processor.requiresAuthentication());
     }
 
-    private void holdAsStranger(long bytes) {
-        if (bytes != strangerBytes) {
-            strangerBytes = bytes;
-            strangers.hold(this, bytes);
+    private void countUnauthenticated(long bytes) {
+        if (bytes != unauthenticatedBytes) {
+            unauthenticatedBytes = bytes;
+            unauthenticated.hold(this, bytes);
         }
     }
 
@@ -200,7 +200,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     public void channelInactive(ChannelHandlerContext context) {
         processArrived();
         closed = true;
-        holdAsStranger(0);
+        countUnauthenticated(0);
         replies.drop();
         dropRest();
         registry.remove(client);

@@ -142,7 +142,7 @@ public final class CommandProcessor {
                     }
                     return parsed;
                 }
-                look(client, 0, count);
+                lookUp(client, 0, count);
                 lookAhead(count);
                 at = execute(connection, 0, count, at, parsed);
                 runner.timing().groupEnded(loop.unixMs());
@@ -178,7 +178,7 @@ public final class CommandProcessor {
                         sources[clients] = connection;
                         parsedTo[clients] = connection.parseArrived(this);
                         lastRequest[clients++] = requests.count();
-                        look(connection.client(), before, requests.count());
+                        lookUp(connection.client(), before, requests.count());
                     }
                 }
                 lookAhead(requests.count());
@@ -268,7 +268,7 @@ public final class CommandProcessor {
     }
 
     /// Looks up the commands of a client's requests, and hashes their first keys.
-    private void look(Client client, int from, int to) {
+    private void lookUp(Client client, int from, int to) {
         Database database = ctx.keyspace().database(client.database());
         for (int i = from; i < to; i++) {
             databases[i] = database;

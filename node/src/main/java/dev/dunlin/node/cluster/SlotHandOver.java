@@ -29,7 +29,7 @@ public final class SlotHandOver {
     private final ChannelFactory<Channel> sockets;
     private final Settings settings;
     private final Replication replication;
-    private final Supplier<@Nullable ClusterMember> seat;
+    private final Supplier<@Nullable ClusterMember> membership;
     private final HandOver rules = new HandOver();
     private long beganMs;
 
@@ -38,19 +38,19 @@ public final class SlotHandOver {
             ChannelFactory<Channel> sockets,
             Settings settings,
             Replication replication,
-            Supplier<@Nullable ClusterMember> seat) {
+            Supplier<@Nullable ClusterMember> membership) {
         this.loop = loop;
         this.sockets = sockets;
         this.settings = settings;
         this.replication = replication;
-        this.seat = seat;
+        this.membership = membership;
     }
 
     /// Starts if there is anything to hand over.
     ///
     /// @return whether it has started, so that [#check] must be called at each tick
     public boolean begin(long steadyMs, long deadlineMs) {
-        ClusterMember member = seat.get();
+        ClusterMember member = membership.get();
         if (member == null || !HandOver.isDue(member.view()) || steadyMs >= deadlineMs) {
             return false;
         }
@@ -63,7 +63,7 @@ public final class SlotHandOver {
 
     /// Does what is due. Called at each tick.
     public End check(long steadyMs) {
-        ClusterMember member = seat.get();
+        ClusterMember member = membership.get();
         if (member == null || !rules.isUnderWay()) {
             return End.KEPT;
         }

@@ -98,7 +98,7 @@ public final class KeyRouting {
         if (command.isExec() && !client.transaction().isOpen()) {
             return null;
         }
-        look(ctx, client, command, args, false);
+        scanKeys(ctx, client, command, args, false);
         if (keys == 0) {
             return null;
         }
@@ -161,11 +161,11 @@ public final class KeyRouting {
     }
 
     private int missing(CommandContext ctx, Client client, Command command, Args args) {
-        look(ctx, client, command, args, true);
+        scanKeys(ctx, client, command, args, true);
         return missing;
     }
 
-    private void look(
+    private void scanKeys(
             CommandContext ctx, Client client, Command command, Args args, boolean count) {
         firstSlot = -1;
         sameSlot = true;

@@ -25,7 +25,7 @@ public interface SlotMigrations {
 
     /// Slots that another node wants to send.
     ///
-    /// @param name of the move, which the other node has chosen
+    /// @param name of the migration, which the other node has chosen
     record Offer(NodeId source, String name, List<SlotRange> ranges) {}
 
     /// {@return slots that are leaving this node}
@@ -43,7 +43,7 @@ public interface SlotMigrations {
     boolean cancel();
 
     /// {@return all moves that go on, and the latest of those that have ended; the newest first}
-    List<SlotMove> list();
+    List<SlotMigrationInfo> list();
 
     /// Expects slots from another node, which `client` belongs to. It asks again until no old copies are left.
     ///
@@ -61,7 +61,7 @@ public interface SlotMigrations {
     /// @throws CommandException when `client` sends no slots
     void take(Client client);
 
-    /// Deletes what a move has left of a slot, because an operator opens it for keys that MIGRATE sends.
+    /// Deletes what a migration has left of a slot, because an operator opens it for keys that MIGRATE sends.
     void opened(int slot);
 
     /// Makes moves away from this node stand still when they have reached a state, so that a test can cause a fault there.

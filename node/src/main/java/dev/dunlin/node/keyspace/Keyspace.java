@@ -36,7 +36,7 @@ public final class Keyspace implements AutoCloseable {
     private final AccessStamp access = new AccessStamp();
     private final KeptTables kept;
     private final FunctionLibraries libraries = new FunctionLibraries();
-    private final MovingSlots moving = new MovingSlots();
+    private final MigratingSlots moving = new MigratingSlots();
 
     private @Nullable SnapshotHook snapshot;
     private boolean currentMark;
@@ -108,7 +108,7 @@ public final class Keyspace implements AutoCloseable {
     }
 
     /// {@return the slots of which another node has the keys as well}
-    public MovingSlots moving() {
+    public MigratingSlots moving() {
         return moving;
     }
 

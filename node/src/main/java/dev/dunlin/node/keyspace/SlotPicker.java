@@ -19,13 +19,13 @@ final class SlotPicker {
     /// {@return a slot, which may have lost its keys since they were counted}
     int pick(Database database, RandomGenerator random) {
         if (drawsLeft-- <= 0) {
-            look(database);
+            countKeys(database);
         }
         int all = upTo[upTo.length - 1];
         return all == 0 ? 0 : firstAbove(random.nextInt(all));
     }
 
-    private void look(Database database) {
+    private void countKeys(Database database) {
         if (upTo.length != database.slots()) {
             upTo = new int[database.slots()];
         }

@@ -10,17 +10,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What moves of slots need to know of the cluster, and ask it.
+/// What slot migrations need to know of the cluster, and ask it.
 ///
-/// @param seat this node in its cluster, or null before it has joined
+/// @param membership this node in its cluster, or null before it has joined
 /// @param mayChange whether this node is a primary whose log may grow now
-public record ClusterSide(Supplier<@Nullable ClusterMember> seat, BooleanSupplier mayChange) {
+public record ClusterSide(Supplier<@Nullable ClusterMember> membership, BooleanSupplier mayChange) {
     private ClusterMember member() {
-        return Objects.requireNonNull(seat.get(), "only members of a cluster move slots");
+        return Objects.requireNonNull(membership.get(), "only members of a cluster move slots");
     }
 
     boolean hasJoined() {
-        return seat.get() != null;
+        return membership.get() != null;
     }
 
     ClusterView view() {

@@ -125,7 +125,7 @@ public final class KeyMigrator implements Migrator {
     }
 
     /// Ends the transfers whose keys could not be deleted when they had arrived. Called at each tick.
-    public void look() {
+    public void tick() {
         if (!transfers.isEmpty() && arrivals.mayDelete()) {
             List.copyOf(transfers).forEach(Transfer::settleIfAnswered);
         }

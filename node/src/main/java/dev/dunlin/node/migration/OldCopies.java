@@ -8,7 +8,7 @@ import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.log.WriteLog;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.MovingSlots;
+import dev.dunlin.node.keyspace.MigratingSlots;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.offheap.Entry;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes the keys of slots that were moved when they belong to another node in the end: at the source after a move, at the target after
+/// Deletes the keys of slots that were moved when they belong to another node in the end: at the source after a migration, at the target after
 /// one that has failed, or at a replica that takes over from either.
 ///
 /// The deletions are logged as DEL, which every replica understands, a slice in each turn of the loop.
@@ -56,7 +56,7 @@ final class OldCopies {
     }
 
     private void become(SlotSet slots) {
-        MovingSlots moving = keyspace.moving();
+        MigratingSlots moving = keyspace.moving();
         if (slots.equals(moving.slots())) {
             return;
         }
@@ -67,7 +67,7 @@ final class OldCopies {
                     new byte[][] {
                         KeyPayload.word("REPLCONF"),
                         KeyPayload.word("capa"),
-                        KeyPayload.word(MovingSlots.NAME + ":" + moving.text())
+                        KeyPayload.word(MigratingSlots.NAME + ":" + moving.text())
                     });
         }
     }

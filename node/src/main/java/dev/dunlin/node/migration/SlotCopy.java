@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// Which keys of leaving slots the target lacks: those that the walk has not reached, and those that have changed since they were sent.
 ///
 /// A long value that changes would be sent in every round, and at last while all clients of the slots wait. So it is put off until the
-/// other keys have caught up. Then only those who write to it wait, from when it is read until the move ends.
+/// other keys have caught up. Then only those who write to it wait, from when it is read until the migration ends.
 ///
 /// Thread: owned by the node's loop.
 final class SlotCopy {
     private final CommandContext context;
-    private final SlotExport rules;
+    private final MigrationSourceRules rules;
     private final SlotWalk walk;
     private final ChangedKeys changed;
 
@@ -39,7 +39,7 @@ final class SlotCopy {
     private int selected;
 
     /// @param nameBytesMax how much memory the names of changed keys may take
-    SlotCopy(CommandContext context, SlotSet slots, SlotExport rules, long nameBytesMax) {
+    SlotCopy(CommandContext context, SlotSet slots, MigrationSourceRules rules, long nameBytesMax) {
         this.context = context;
         this.rules = rules;
         this.walk = new SlotWalk(context.keyspace(), slots);

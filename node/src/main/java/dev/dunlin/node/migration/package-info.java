@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /// MIGRATE and CLUSTER MIGRATESLOTS at work: sending keys, or whole slots, to other nodes without blocking this one.
 ///
-/// Read [KeyMigrator] first, which sends the keys of one MIGRATE; then [SlotExport], the rules by which whole slots leave, and
-/// [SlotSender], which does what they say.
+/// Read [KeyMigrator] first, which sends the keys of one MIGRATE; then [MigrationSourceRules], the rules of a slot migration; then
+/// [MigrationSource], which carries them out.
+///
+/// A slot migration has a source and a target. [SlotMigrator] owns all slot migrations of a node:
+///
+/// | Side | All migrations | One migration | Its rules |
+/// |---|---|---|---|
+/// | source | [OutgoingMigrations] | [MigrationSource] | [MigrationSourceRules] |
+/// | target | [IncomingMigrations] | [MigrationTarget] | [MigrationTargetRules] |
 @NullMarked
 package dev.dunlin.node.migration;
 

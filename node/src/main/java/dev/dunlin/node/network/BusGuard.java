@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;
 
-/// Keeps strangers off the cluster bus: by their certificate, by the shared secret, or, in protected mode and with neither, by their address.
+/// Keeps unknown nodes off the cluster bus: by their certificate, by the shared secret, or, in protected mode and with neither, by their address.
 ///
 /// Thread: owned by the node's loop; the methods of [LinkGuard] run on the bus loop.
 final class BusGuard implements LinkGuard {

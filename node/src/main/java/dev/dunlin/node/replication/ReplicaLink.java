@@ -628,7 +628,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         } else if (command.is(0, "replconf")) {
             control = !inTransaction && !command.is(1, "capa");
             if (command.is(1, "capa")) {
-                // It is about the data set; see the keyspace's MovingSlots.
+                // It is about the data set; see the keyspace's MigratingSlots.
                 applyWrite(command);
             } else if (command.is(1, "getack")) {
                 // Sends the offset before this record, which does not count as

@@ -14,7 +14,7 @@ import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.migration.SlotMoves;
+import dev.dunlin.node.migration.SlotMigrator;
 import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.LinkState;
@@ -46,7 +46,7 @@ final class ClusterOrders implements ClusterMember.Orders {
     private final NodeGuards guards;
     private final PubSub pubSub;
     private final Tracking tracking;
-    private final SlotMoves slotMoves;
+    private final SlotMigrator slotMigrator;
     private final Runnable flush;
     private final Runnable retryHeld;
     private final Runnable stop;
@@ -71,7 +71,7 @@ final class ClusterOrders implements ClusterMember.Orders {
             NodeGuards guards,
             PubSub pubSub,
             Tracking tracking,
-            SlotMoves slotMoves,
+            SlotMigrator slotMigrator,
             Runnable flush,
             Runnable retryHeld,
             Runnable stop) {
@@ -81,7 +81,7 @@ final class ClusterOrders implements ClusterMember.Orders {
         this.guards = guards;
         this.pubSub = pubSub;
         this.tracking = tracking;
-        this.slotMoves = slotMoves;
+        this.slotMigrator = slotMigrator;
         this.flush = flush;
         this.retryHeld = retryHeld;
         this.stop = stop;
@@ -101,14 +101,14 @@ final class ClusterOrders implements ClusterMember.Orders {
                 .orElse(HostStatus.primary(0, HistoryStamp.NONE));
     }
 
-    void join(ClusterMember seat) {
-        member = seat;
+    void join(ClusterMember joined) {
+        member = joined;
     }
 
     /// The bus decides what happens to keys of slots that this node does not own. Those of whole-slot migrations are deleted anyway.
-    private void reportKeys(ClusterMember seat) {
+    private void reportKeys(ClusterMember joined) {
         keysToReport = false;
-        ClusterView view = seat.view();
+        ClusterView view = joined.view();
         SlotSet moving = keyspace.moving().slots();
         var found = SlotSet.builder();
         for (int slot = 0; slot < Slot.COUNT; slot++) {
@@ -117,7 +117,7 @@ final class ClusterOrders implements ClusterMember.Orders {
                 found.add(slot);
             }
         }
-        seat.bus().keysFound(found.build());
+        joined.bus().keysFound(found.build());
     }
 
     /// {@return whether another node may have data of this shard, with which ours may have to be compared after a restart}
@@ -136,23 +136,23 @@ final class ClusterOrders implements ClusterMember.Orders {
     /// Tells the bus where replication stands. Called once per tick, and when any of it has changed.
     @Override
     public void report() {
-        ClusterMember seat = member;
-        if (seat == null) {
+        ClusterMember joined = member;
+        if (joined == null) {
             return;
         }
         NodeId following = primary;
         if (following == null) {
             if (keysToReport) {
-                reportKeys(seat);
+                reportKeys(joined);
             }
-            replication.keepBacklog(hasShardPeers(seat.view()));
-            seat.report(
+            replication.keepBacklog(hasShardPeers(joined.view()));
+            joined.report(
                     HostStatus.primary(
                             replication.log().offset(), replication.historyId().stamp()));
             return;
         }
         HostStatus.Link link = link();
-        seat.report(
+        joined.report(
                 new HostStatus(
                         replication.dataOffset(),
                         following,
@@ -191,9 +191,9 @@ final class ClusterOrders implements ClusterMember.Orders {
 
     @Override
     public void viewChanged(ClusterView view) {
-        ClusterMember seat = member;
-        slotsChanged(seat == null ? view : seat.view());
-        slotMoves.look();
+        ClusterMember joined = member;
+        slotsChanged(joined == null ? view : joined.view());
+        slotMigrator.checkProgress();
         retryHeld.run();
     }
 
@@ -252,24 +252,24 @@ final class ClusterOrders implements ClusterMember.Orders {
     }
 
     private void reportUntil(long deadlineMs) {
-        ClusterMember seat = member;
-        if (seat == null || primary == null || loop.steadyMs() >= deadlineMs) {
+        ClusterMember joined = member;
+        if (joined == null || primary == null || loop.steadyMs() >= deadlineMs) {
             return;
         }
         report();
-        seat.bus().statusChanged();
+        joined.bus().statusChanged();
         loop.timer(TAKING_OVER_REPORT_MS, () -> reportUntil(deadlineMs));
     }
 
     @Override
     public void pauseWrites(long untilMs) {
-        ClusterMember seat = member;
-        if (seat == null) {
+        ClusterMember joined = member;
+        if (joined == null) {
             return;
         }
         guards.pauseWrites(untilMs);
         replication.pauseWrites(true);
-        seat.bus().writesPaused(replication.log().offset());
+        joined.bus().writesPaused(replication.log().offset());
         report();
     }
 
@@ -282,7 +282,7 @@ final class ClusterOrders implements ClusterMember.Orders {
 
     @Override
     public void dropSlotKeys(SlotSet slots) {
-        slotMoves.lost(slots);
+        slotMigrator.lost(slots);
     }
 
     @Override

@@ -129,7 +129,7 @@ public final class Node implements AutoCloseable {
     /// Connects the node to its cluster or to its primary, if it has one, once its data is loaded. Any thread but the loop.
     private void join(Optional<SnapshotCut> cut) throws IOException, NodesConfException {
         if (parts.clustered) {
-            parts.seat.take(cut);
+            parts.membership.join(cut);
             parts.loop.submit(this::started);
         } else {
             parts.loop.submit(() -> {
@@ -224,13 +224,13 @@ public final class Node implements AutoCloseable {
     }
 
     private void closeAll() {
-        parts.seat.close();
+        parts.membership.close();
         parts.server.close();
         var written =
                 new AtomicReference<>(CompletableFuture.completedFuture("it could not be closed"));
         parts.loop.callAll(
                 parts.clients::close,
-                parts.slotMoves::close,
+                parts.slotMigrator::close,
                 parts.persistence::close,
                 () -> written.set(parts.appendOnly.close()),
                 parts.replication::close);

@@ -30,8 +30,8 @@ final class NodeDuties {
                 .add("saving", parts.persistence::tick)
                 .add("the append-only file", parts.appendOnly::tick)
                 .add("reports to the cluster", parts.clusterOrders::report)
-                .add("moves of keys", parts.migrator::look)
-                .add("moves of slots", parts.slotMoves::look)
+                .add("moves of keys", parts.migrator::tick)
+                .add("moves of slots", parts.slotMigrator::checkProgress)
                 .add("shutdown", () -> parts.shutdown.check(parts.loop.steadyMs()))
                 .add("held commands", parts::retryHeld)
                 .add("blocked clients", () -> parts.runner.checkBlocked(parts.loop.unixMs()))
@@ -73,7 +73,7 @@ final class NodeDuties {
     }
 
     private @Nullable ClusterView clusterView() {
-        ClusterMember member = parts.seat.member();
+        ClusterMember member = parts.membership.member();
         return member == null ? null : member.view();
     }
 

@@ -62,8 +62,8 @@ final class NodeGuards implements Guards, PrimaryLease {
         return command.name().equals("ping");
     }
 
-    void join(ClusterMember seat) {
-        member = seat;
+    void join(ClusterMember joined) {
+        member = joined;
     }
 
     /// Pauses as CLIENT PAUSE does; a longer pause wins over a shorter one, and ALL over WRITE.
@@ -113,20 +113,20 @@ final class NodeGuards implements Guards, PrimaryLease {
 
     @Override
     public boolean mayServe() {
-        ClusterMember seat = member;
-        return seat == null || seat.mayServe();
+        ClusterMember joined = member;
+        return joined == null || joined.mayServe();
     }
 
     @Override
     public boolean isPrimary() {
-        ClusterMember seat = member;
-        return seat == null || seat.view().isPrimary();
+        ClusterMember joined = member;
+        return joined == null || joined.view().isPrimary();
     }
 
     @Override
     public boolean mayRecover() {
-        ClusterMember seat = member;
-        return seat == null || (seat.view().isPrimary() && seat.view().health().ok());
+        ClusterMember joined = member;
+        return joined == null || (joined.view().isPrimary() && joined.view().health().ok());
     }
 
     @Override
@@ -159,11 +159,11 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (state.touchesKeysUnderWay(client, command, args)) {
             return true;
         }
-        ClusterMember seat = member;
-        if (seat == null
-                || seat.mayServe()
+        ClusterMember joined = member;
+        if (joined == null
+                || joined.mayServe()
                 || !command.concernsKeys()
-                || !seat.view().health().ok()) {
+                || !joined.view().health().ok()) {
             return false;
         }
         ctx.services().stats().leaseWaits.begin(steadyMs);
@@ -173,10 +173,10 @@ final class NodeGuards implements Guards, PrimaryLease {
     /// As in Redis, a client that asks the wrong node is redirected at once, even while writes are paused.
     private boolean isForAnotherNode(
             CommandContext ctx, Client client, Command command, Args args) {
-        ClusterMember seat = member;
-        return seat != null
+        ClusterMember joined = member;
+        return joined != null
                 && command.concernsKeys()
-                && routing.refusal(ctx, seat, client, command, args) != null;
+                && routing.refusal(ctx, joined, client, command, args) != null;
     }
 
     @Override
@@ -196,9 +196,9 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (client.replica() && command.hasKeys()) {
             return RespError.REPLICA_HAS_NO_KEYSPACE;
         }
-        ClusterMember seat = member;
-        if (seat != null && command.concernsKeys()) {
-            RespError redirect = routing.refusal(ctx, seat, client, command, args);
+        ClusterMember joined = member;
+        if (joined != null && command.concernsKeys()) {
+            RespError redirect = routing.refusal(ctx, joined, client, command, args);
             if (redirect != null) {
                 if (state.wasRefusedForMemory(client)) {
                     return RespError.OOM;
@@ -273,9 +273,9 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (client.fromPrimary()) {
             return null;
         }
-        ClusterMember seat = member;
-        if (seat != null && command.concernsKeys()) {
-            RespError redirect = routing.refusal(ctx, seat, client, command, args);
+        ClusterMember joined = member;
+        if (joined != null && command.concernsKeys()) {
+            RespError redirect = routing.refusal(ctx, joined, client, command, args);
             if (redirect != null) {
                 return inScript(redirect, command);
             }

@@ -34,7 +34,7 @@ import dev.dunlin.node.loop.Transport;
 import dev.dunlin.node.migration.ArrivedKeys;
 import dev.dunlin.node.migration.ClusterSide;
 import dev.dunlin.node.migration.KeyMigrator;
-import dev.dunlin.node.migration.SlotMoves;
+import dev.dunlin.node.migration.SlotMigrator;
 import dev.dunlin.node.network.Network;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.offheap.Allocator;
@@ -108,9 +108,9 @@ final class NodeParts {
     final ReplicatedDataSet dataSet;
     final Replication replication;
     final KeyMigrator migrator;
-    final SlotMoves slotMoves;
+    final SlotMigrator slotMigrator;
     final ClusterOrders clusterOrders;
-    final ClusterSeat seat;
+    final ClusterMembership membership;
 
     // Memory
     final ExpiryAndReclaim expiryAndReclaim;
@@ -194,7 +194,7 @@ final class NodeParts {
         context.access().users().onChange(changed -> Revocation.enforce(context, changed));
         ArrivedKeys arrivedKeys = newArrivedKeys();
         migrator = new KeyMigrator(loop, network::toPeer, arrivedKeys);
-        slotMoves = newSlotMoves(arrivedKeys);
+        slotMigrator = newSlotMoves(arrivedKeys);
 
         expiryAndReclaim = newExpiryAndReclaim();
         clientMemory = newClientMemory();
@@ -203,7 +203,8 @@ final class NodeParts {
                 new Defragmentation(loop, settings, keyspace, stats, observation.latency());
 
         clusterOrders = newClusterOrders(stop);
-        seat = new ClusterSeat(loop, settings, network, guards, clusterOrders, background);
+        membership =
+                new ClusterMembership(loop, settings, network, guards, clusterOrders, background);
         appendOnly = newAppendOnlyFile(disk);
         log.onRoom(() -> offer(this::retryHeld));
         dataSet.watch(appendOnly);
@@ -300,8 +301,8 @@ final class NodeParts {
                 this::retryHeld);
     }
 
-    private SlotMoves newSlotMoves(ArrivedKeys arrivedKeys) {
-        return new SlotMoves(
+    private SlotMigrator newSlotMoves(ArrivedKeys arrivedKeys) {
+        return new SlotMigrator(
                 loop,
                 network::toPeer,
                 settings,
@@ -338,7 +339,7 @@ final class NodeParts {
                 log,
                 clientMemory,
                 policy::mayEvict,
-                slotMoves::dropCopies,
+                slotMigrator::dropCopies,
                 replication::endOfTurn);
     }
 
@@ -350,7 +351,7 @@ final class NodeParts {
                 guards,
                 pubSub,
                 tracking,
-                slotMoves,
+                slotMigrator,
                 dataSet::flush,
                 this::retryHeld,
                 stop);
@@ -417,7 +418,8 @@ final class NodeParts {
     }
 
     private NodeShutdown newShutdown(Runnable onShutDown, Runnable stop) {
-        var handOver = new SlotHandOver(loop, network::toPeer, settings, replication, seat::member);
+        var handOver =
+                new SlotHandOver(loop, network::toPeer, settings, replication, membership::member);
         return new NodeShutdown(
                 loop,
                 settings,
@@ -457,7 +459,7 @@ final class NodeParts {
 
     private void clientGone(Client client) {
         context.clientGone(client);
-        slotMoves.clientGone(client);
+        slotMigrator.clientGone(client);
         client.gone();
         var blocked = client.blocked();
         if (blocked != null) {
@@ -469,7 +471,7 @@ final class NodeParts {
     private void isolate() {
         replication.log().abandon();
         snapshots.forbid();
-        slotMoves.close();
+        slotMigrator.close();
         clients.close();
     }
 

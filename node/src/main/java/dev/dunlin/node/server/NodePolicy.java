@@ -85,7 +85,8 @@ final class NodePolicy implements NodeState {
     @Override
     public boolean isLoading() {
         // Before it has joined its cluster, a node does not know where keys belong.
-        return parts.loadProgress.isLoading() || (parts.clustered && parts.seat.member() == null);
+        return parts.loadProgress.isLoading()
+                || (parts.clustered && parts.membership.member() == null);
     }
 
     @Override
@@ -108,7 +109,7 @@ final class NodePolicy implements NodeState {
 
     @Override
     public boolean wasRefusedForMemory(Client client) {
-        return parts.slotMoves.wasRefusedForMemory(client);
+        return parts.slotMigrator.wasRefusedForMemory(client);
     }
 
     @Override
@@ -121,6 +122,6 @@ final class NodePolicy implements NodeState {
                                 args,
                                 (database, its, key) ->
                                         parts.migrator.isSending(database, its.copy(key))))
-                || parts.slotMoves.holds(client, command, args);
+                || parts.slotMigrator.holds(client, command, args);
     }
 }

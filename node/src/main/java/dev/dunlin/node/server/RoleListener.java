@@ -23,7 +23,7 @@ final class RoleListener implements ReplicatedDataSet.Listener {
         LOG.info("role changed role={}", primary ? "primary" : "replica");
         parts.context.replicaKeys().clear();
         parts.migrator.roleChanged();
-        parts.slotMoves.roleChanged();
+        parts.slotMigrator.roleChanged();
         if (!primary) {
             parts.clients.endWaitsForPrimary(parts.guards::redirect);
         }

@@ -127,7 +127,7 @@ final class WiredServices implements NodeServices {
 
     @Override
     public @Nullable ClusterMember cluster() {
-        return parts.seat.member();
+        return parts.membership.member();
     }
 
     @Override
@@ -142,7 +142,7 @@ final class WiredServices implements NodeServices {
 
     @Override
     public SlotMigrations slotMigrations() {
-        return parts.slotMoves;
+        return parts.slotMigrator;
     }
 
     @Override

@@ -64,7 +64,7 @@ public final class Recording {
                             ScratchNodes.REPLICA,
                             List.of("--appendonly", "yes", "--repl-diskless-sync-delay", "0"));
             try (var exercise = new Exercise(owner);
-                    var moves = new MoveExercise(owner, nodes.get(ScratchNodes.EMPTY));
+                    var moves = new MigrationExercise(owner, nodes.get(ScratchNodes.EMPTY));
                     var client = owner.connect()) {
                 client.await("WAIT 1 100", 1);
                 while (exercise.rounds() < CLUSTER_ROUNDS) {

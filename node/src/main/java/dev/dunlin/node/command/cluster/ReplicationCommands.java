@@ -15,7 +15,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.keyspace.MovingSlots;
+import dev.dunlin.node.keyspace.MigratingSlots;
 import dev.dunlin.node.replication.Failover;
 import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.PsyncHandshake;
@@ -41,7 +41,7 @@ public final class ReplicationCommands {
 
     /// How the log says which slots are moving. Every Redis and Valkey accepts unknown capabilities, in the stream to replicas and in
     /// files, and ignores them.
-    private static final String MOVING_SLOTS = MovingSlots.NAME + ":";
+    private static final String MOVING_SLOTS = MigratingSlots.NAME + ":";
 
     private ReplicationCommands() {}
 

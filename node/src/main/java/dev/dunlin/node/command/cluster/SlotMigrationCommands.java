@@ -9,8 +9,8 @@ import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.SlotMigrationInfo;
 import dev.dunlin.node.command.SlotMigrations;
-import dev.dunlin.node.command.SlotMove;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.Decimal;
@@ -162,9 +162,9 @@ final class SlotMigrationCommands {
 
     static void getSlotMigrations(CommandContext ctx, Args args, ReplyWriter reply) {
         ClusterCommands.member(ctx);
-        List<SlotMove> moves = migrations(ctx).list();
+        List<SlotMigrationInfo> moves = migrations(ctx).list();
         reply.array(moves.size());
-        for (SlotMove move : moves) {
+        for (SlotMigrationInfo move : moves) {
             reply.map(12);
             text(reply, "name", move.name());
             text(reply, "operation", move.leaves() ? "EXPORT" : "IMPORT");

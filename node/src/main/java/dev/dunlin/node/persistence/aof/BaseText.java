@@ -3,7 +3,7 @@ package dev.dunlin.node.persistence.aof;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.node.keyspace.MovingSlots;
+import dev.dunlin.node.keyspace.MigratingSlots;
 import dev.dunlin.node.persistence.rdb.DumpPayload;
 import dev.dunlin.node.persistence.rdb.LongString;
 import dev.dunlin.node.persistence.rdb.RdbLimits;
@@ -72,8 +72,9 @@ public final class BaseText {
                 case RdbRecord.End _ -> {
                     return;
                 }
-                case RdbRecord.Aux(String name, String value) when name.equals(MovingSlots.NAME) ->
-                        commands.command("REPLCONF", "capa", MovingSlots.NAME + ":" + value);
+                case RdbRecord.Aux(String name, String value)
+                        when name.equals(MigratingSlots.NAME) ->
+                        commands.command("REPLCONF", "capa", MigratingSlots.NAME + ":" + value);
                 case RdbRecord.Aux _, RdbRecord.ResizeDb _, RdbRecord.ModuleAux _ -> {}
             }
         }

@@ -39,7 +39,7 @@ final class ZiplistElements extends PackedElements {
             return false;
         }
         int body = cursor + previousBytes(cursor);
-        look(body);
+        decodeAt(body);
         cursor = body + (int) bodyBytes;
         return true;
     }
@@ -80,7 +80,7 @@ final class ZiplistElements extends PackedElements {
         };
     }
 
-    private void look(int index) {
+    private void decodeAt(int index) {
         int lead = u8(index);
         int encoding = encodingBytes(lead);
         long data = dataBytes(index, lead);

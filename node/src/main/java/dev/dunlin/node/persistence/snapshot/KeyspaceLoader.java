@@ -5,7 +5,7 @@ import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.MovingSlots;
+import dev.dunlin.node.keyspace.MigratingSlots;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
@@ -206,7 +206,7 @@ public final class KeyspaceLoader {
             }
             case "repl-id" -> historyId = ReplicationId.parse(value).orElse(null);
             case "repl-offset" -> historyOffset = number(value);
-            case MovingSlots.NAME -> keyspace.moving().read(value);
+            case MigratingSlots.NAME -> keyspace.moving().read(value);
             case "used-mem" -> usedMemoryThen = Math.max(0, number(value));
             default -> {}
         }

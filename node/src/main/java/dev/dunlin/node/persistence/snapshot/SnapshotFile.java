@@ -3,7 +3,7 @@ package dev.dunlin.node.persistence.snapshot;
 
 import dev.dunlin.node.config.Version;
 import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.MovingSlots;
+import dev.dunlin.node.keyspace.MigratingSlots;
 import dev.dunlin.node.persistence.rdb.RdbEncoder;
 import dev.dunlin.node.persistence.rdb.RdbWriter;
 import dev.dunlin.node.replication.DataFormat;
@@ -43,7 +43,7 @@ final class SnapshotFile implements AutoCloseable {
     }
 
     void header(SnapshotForm form, long unixMs, Keyspace keyspace) {
-        MovingSlots moving = keyspace.moving();
+        MigratingSlots moving = keyspace.moving();
         SnapshotCut cut = form.cut();
         if (form.format() == DataFormat.VALKEY) {
             writer.headerOfValkey();
@@ -63,7 +63,7 @@ final class SnapshotFile implements AutoCloseable {
         }
         writer.aux("aof-base", form.aofBase() ? 1 : 0);
         if (!moving.slots().isEmpty()) {
-            writer.aux(MovingSlots.NAME, moving.text());
+            writer.aux(MigratingSlots.NAME, moving.text());
         }
         form.functions().forEach(writer::function);
     }

@@ -3,17 +3,17 @@ package dev.dunlin.node.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.migration.SlotExport.State;
-import dev.dunlin.node.migration.SlotExport.Step;
+import dev.dunlin.node.migration.MigrationSourceRules.State;
+import dev.dunlin.node.migration.MigrationSourceRules.Step;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The rules of the node that slots leave, one transition after the other.
-class SlotExportTest {
+class MigrationSourceRulesTest {
     private static final long SILENCE_MS = 60_000;
 
-    private final SlotExport rules = new SlotExport(false, SILENCE_MS);
+    private final MigrationSourceRules rules = new MigrationSourceRules(false, SILENCE_MS);
 
     private void until(State wanted) {
         rules.connecting(0);
@@ -31,7 +31,7 @@ class SlotExportTest {
 
     @Test
     void givenPassword_whenConnected_thenItComesFirst() {
-        var locked = new SlotExport(true, SILENCE_MS);
+        var locked = new MigrationSourceRules(true, SILENCE_MS);
         assertThat(locked.next(0, 0)).isEqualTo(Step.WAIT);
         locked.connected();
 
@@ -95,7 +95,7 @@ class SlotExportTest {
         rules.answered(77, 1000);
         assertThat(rules.holds()).isTrue();
         assertThat(rules.next(5000, 1000)).isEqualTo(Step.RESEND);
-        rules.look(SlotOwner.MYSELF, 2000, 1000 + SlotExport.REST_MS_MAX + 1);
+        rules.checkProgress(SlotOwner.MYSELF, 2000, 1000 + MigrationSourceRules.REST_MS_MAX + 1);
         assertThat(rules.message()).isEqualTo("Timed out before streaming completed");
         assertThat(rules.epochInDoubt()).isZero();
     }
@@ -116,12 +116,12 @@ class SlotExportTest {
     void givenTakingTarget_whenConnectionIsLost_thenClientsWaitUntilItIsClearWhoServes() {
         until(State.TAKING);
         rules.disconnected();
-        long laterMs = 1000 + SlotExport.CLAIM_MS + 2000;
+        long laterMs = 1000 + MigrationSourceRules.CLAIM_MS + 2000;
         // The majority has not confirmed this node since, so it may know the target's claim.
-        rules.look(SlotOwner.MYSELF, 1500, laterMs);
+        rules.checkProgress(SlotOwner.MYSELF, 1500, laterMs);
         assertThat(rules.holds()).isTrue();
 
-        rules.look(SlotOwner.MYSELF, laterMs - 10, laterMs);
+        rules.checkProgress(SlotOwner.MYSELF, laterMs - 10, laterMs);
 
         assertThat(rules.state()).isEqualTo(State.FAILED);
         assertThat(rules.epochInDoubt()).isEqualTo(77);
@@ -130,20 +130,20 @@ class SlotExportTest {
     @Test
     void givenAnyState_whenSlotsGoToTheTarget_thenOnlyTakingIsASuccess() {
         until(State.TAKING);
-        rules.look(SlotOwner.PARTNER, 0, 1001);
+        rules.checkProgress(SlotOwner.PARTNER, 0, 1001);
         assertThat(rules.state()).isEqualTo(State.SUCCESS);
 
-        var early = new SlotExport(false, SILENCE_MS);
-        early.look(SlotOwner.PARTNER, 0, 1);
+        var early = new MigrationSourceRules(false, SILENCE_MS);
+        early.checkProgress(SlotOwner.PARTNER, 0, 1);
         assertThat(early.message()).isEqualTo("Slots are no longer owned by myself");
     }
 
     @Test
     void givenSilentTarget_whenTheLimitHasPassed_thenItFails() {
         rules.connecting(5);
-        rules.look(SlotOwner.MYSELF, 0, SILENCE_MS);
+        rules.checkProgress(SlotOwner.MYSELF, 0, SILENCE_MS);
         assertThat(rules.state()).isEqualTo(State.CONNECTING);
-        rules.look(SlotOwner.MYSELF, 0, SILENCE_MS + 6);
+        rules.checkProgress(SlotOwner.MYSELF, 0, SILENCE_MS + 6);
 
         assertThat(rules.message()).isEqualTo("Timed out after too long with no interaction");
     }

@@ -3,14 +3,14 @@ package dev.dunlin.node.migration;
 
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotRange;
-import dev.dunlin.node.command.SlotMove;
+import dev.dunlin.node.command.SlotMigrationInfo;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// What operators are told about one move of slots, during the move and after it.
+/// What operators are told about one slot migration, during the migration and after it.
 ///
 /// Thread: owned by the node's loop.
-final class MoveRecord {
+final class MigrationRecord {
     private final String name;
     private final boolean leaves;
     private final String slots;
@@ -23,7 +23,7 @@ final class MoveRecord {
     private String message = "";
     private long bytesUnderWay;
 
-    MoveRecord(
+    MigrationRecord(
             String name,
             boolean leaves,
             List<SlotRange> ranges,
@@ -61,7 +61,7 @@ final class MoveRecord {
         return target;
     }
 
-    /// Notes how the move stands.
+    /// Notes how the migration stands.
     ///
     /// @return whether it has entered another state
     boolean update(String newState, String newMessage, long steadyMs) {
@@ -87,8 +87,8 @@ final class MoveRecord {
         bytesUnderWay = bytes;
     }
 
-    SlotMove shown(long aheadMs) {
-        return new SlotMove(
+    SlotMigrationInfo shown(long aheadMs) {
+        return new SlotMigrationInfo(
                 name,
                 leaves,
                 slots,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
-/// What CLUSTER GETSLOTMIGRATIONS tells about one move of slots. Times are in Unix seconds.
+/// What CLUSTER GETSLOTMIGRATIONS tells about one slot migration. Times are in Unix seconds.
 ///
 /// @param leaves whether the slots leave this node; if not, they come
 /// @param slots as the operator wrote them, such as `0-5 8-8`
@@ -9,7 +9,7 @@ package dev.dunlin.node.command;
 /// @param state in the words of Valkey
 /// @param message why it has failed, or an empty text
 /// @param bytesUnderWay what was sent and is not confirmed yet
-public record SlotMove(
+public record SlotMigrationInfo(
         String name,
         boolean leaves,
         String slots,

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// then makes its own claim newer, and goes on.
 ///
 /// Pure: times are milliseconds of a clock that never goes back.
-final class SlotExport {
+final class MigrationSourceRules {
     /// How long after its agreement the target may take the slots.
     static final long CLAIM_MS = 3000;
 
@@ -109,7 +109,7 @@ final class SlotExport {
 
     /// @param authenticates whether the target wants a password
     /// @param silenceMsMax how long the target may take for an answer
-    SlotExport(boolean authenticates, long silenceMsMax) {
+    MigrationSourceRules(boolean authenticates, long silenceMsMax) {
         this.authenticates = authenticates;
         this.silenceMsMax = silenceMsMax;
         asked = true;
@@ -293,7 +293,7 @@ final class SlotExport {
     /// Looks at what has changed without the target. Called now and then, and when the cluster has changed.
     ///
     /// @param confirmedSinceMs a majority of the primaries has confirmed this node's lease since then
-    void look(SlotOwner owner, long confirmedSinceMs, long steadyMs) {
+    void checkProgress(SlotOwner owner, long confirmedSinceMs, long steadyMs) {
         if (state.isLast()) {
             return;
         }
@@ -318,7 +318,7 @@ final class SlotExport {
         }
     }
 
-    /// Ends the move because an operator wants that.
+    /// Ends the migration because an operator wants that.
     ///
     /// @return false when it is too late, because the target may have the slots already
     boolean cancel() {
@@ -329,7 +329,7 @@ final class SlotExport {
         return true;
     }
 
-    /// Ends the move for a reason that lies in this node. If the target may have the slots already, they are not given back.
+    /// Ends the migration for a reason that lies in this node. If the target may have the slots already, they are not given back.
     void fail(@Nullable String reason) {
         if (!state.isLast()) {
             end(State.FAILED, reason == null ? "" : reason);

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves slots to another node, as [SlotExport] decides.
+/// Moves slots to another node, as [MigrationSourceRules] decides.
 ///
 /// Thread: owned by the node's loop.
-final class SlotSender implements TargetLink.Listener {
-    private static final Logger LOG = LoggerFactory.getLogger(SlotSender.class);
+final class MigrationSource implements TargetLink.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(MigrationSource.class);
 
     /// The pause before the target is asked again whether it has deleted old copies, and before an answer is looked at that came in the
     /// middle of a script.
@@ -39,13 +39,13 @@ final class SlotSender implements TargetLink.Listener {
     private final Runnable onProgress;
     private final SlotSet slots;
     private final List<SlotRange> ranges;
-    private final MoveRecord record;
-    private final SlotExport rules;
+    private final MigrationRecord record;
+    private final MigrationSourceRules rules;
     private final List<String> credentials;
     private final SlotCopy copy;
     private @Nullable TargetLink link;
 
-    /// The state in which a test wants the move to stand still, and what it would do next.
+    /// The state in which a test wants the migration to stand still, and what it would do next.
     private String haltAt = "";
 
     private @Nullable Runnable halted;
@@ -53,15 +53,15 @@ final class SlotSender implements TargetLink.Listener {
     /// @param onProgress called when the state has changed
     /// @param credentials the arguments of AUTH; empty when none are needed
     /// @param nameBytesMax how much memory the names of changed keys may take
-    SlotSender(
+    MigrationSource(
             NodeLoop loop,
             CommandContext context,
             ClusterSide cluster,
             Runnable onProgress,
-            MoveRecord record,
+            MigrationRecord record,
             List<SlotRange> ranges,
             SlotSet slots,
-            SlotExport rules,
+            MigrationSourceRules rules,
             List<String> credentials,
             long nameBytesMax) {
         this.loop = loop;
@@ -80,7 +80,7 @@ final class SlotSender implements TargetLink.Listener {
         return slots;
     }
 
-    SlotExport rules() {
+    MigrationSourceRules rules() {
         return rules;
     }
 
@@ -108,14 +108,14 @@ final class SlotSender implements TargetLink.Listener {
         copy.changed(key);
     }
 
-    /// {@return the keys that nobody may write to until the move ends}
+    /// {@return the keys that nobody may write to until the migration ends}
     Set<KeyName> frozen() {
         return copy.frozen();
     }
 
     /// Looks at what has changed without the target.
-    void look(ClusterView view) {
-        rules.look(
+    void checkProgress(ClusterView view) {
+        rules.checkProgress(
                 SlotOwner.of(view, slots, target()),
                 view.lease().confirmedSinceMs(),
                 cluster.steadyMs());
@@ -124,7 +124,7 @@ final class SlotSender implements TargetLink.Listener {
 
     /// Notes the state, and ends the connection after the last one.
     void progress() {
-        SlotExport.State state = rules.state();
+        MigrationSourceRules.State state = rules.state();
         if (record.update(state.word(), rules.message(), loop.steadyMs())) {
             if (state.isLast()) {
                 LOG.info(
@@ -197,20 +197,20 @@ final class SlotSender implements TargetLink.Listener {
     /// Does what the rules say next.
     private void proceed() {
         progress();
-        SlotExport.State state = rules.state();
+        MigrationSourceRules.State state = rules.state();
         // The first keys are sent in any case, so that the move stops in the middle.
         if (haltAt.equals(state.word())
-                && (state != SlotExport.State.COPYING || copy.walk().hasBegun())) {
+                && (state != MigrationSourceRules.State.COPYING || copy.walk().hasBegun())) {
             halted = this::proceed;
             return;
         }
-        if (state == SlotExport.State.HOLDING && !cluster.isUndisputed()) {
+        if (state == MigrationSourceRules.State.HOLDING && !cluster.isUndisputed()) {
             // The target may have been prepared after an election, and would then outbid its
             // winner.
             loop.timer(PAUSE_MS, this::proceed);
             return;
         }
-        SlotExport.Step step = rules.next(copy.changedKeys(), cluster.steadyMs());
+        MigrationSourceRules.Step step = rules.next(copy.changedKeys(), cluster.steadyMs());
         progress();
         if (rules.state() != state && haltAt.equals(rules.state().word())) {
             halted = () -> carryOut(step);
@@ -228,13 +228,13 @@ final class SlotSender implements TargetLink.Listener {
         }
     }
 
-    private void carryOut(SlotExport.Step step) {
+    private void carryOut(MigrationSourceRules.Step step) {
         if (rules.state().isLast()) {
             return;
         }
         switch (step) {
             case WAIT -> {
-                if (rules.state() == SlotExport.State.ESTABLISHING) {
+                if (rules.state() == MigrationSourceRules.State.ESTABLISHING) {
                     loop.timer(PAUSE_MS, this::proceed);
                 }
             }

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
-/// Decides what a primary that gets slots from another one may do (CLUSTER MIGRATESLOTS). The other node leads; see [SlotExport].
+/// Decides what a primary that gets slots from another one may do (CLUSTER MIGRATESLOTS). The other node leads; see [MigrationSourceRules].
 ///
 /// ```
 /// CLEANING -> RECEIVING -> PREPARED -> SUCCESS        each of the first three -> FAILED
 /// ```
 ///
 /// Pure: times are milliseconds of a clock that never goes back.
-final class SlotImport {
+final class MigrationTargetRules {
     enum State {
         /// Copies that an earlier move has left are being deleted.
         CLEANING("waiting-for-ack"),
@@ -37,7 +37,7 @@ final class SlotImport {
     private long epochMax;
 
     /// @param silenceMsMax how long the source may send nothing
-    SlotImport(long silenceMsMax, long steadyMs) {
+    MigrationTargetRules(long silenceMsMax, long steadyMs) {
         this.silenceMsMax = silenceMsMax;
         this.heardMs = steadyMs;
     }
@@ -86,17 +86,17 @@ final class SlotImport {
 
     /// {@return whether it may take the slots now} Later the source may serve them again.
     boolean mayTake(long steadyMs) {
-        return state == State.PREPARED && steadyMs - preparedMs < SlotExport.CLAIM_MS;
+        return state == State.PREPARED && steadyMs - preparedMs < MigrationSourceRules.CLAIM_MS;
     }
 
     void taken() {
         state = State.SUCCESS;
     }
 
-    /// Looks at what has changed. Called now and then.
+    /// Lets each slot migration check its deadlines and the owner of its slots. Called now and then.
     ///
     /// @param heardAtMs when the source sent something for the last time
-    void look(SlotOwner owner, long heardAtMs, long steadyMs) {
+    void checkProgress(SlotOwner owner, long heardAtMs, long steadyMs) {
         heardMs = Math.max(heardMs, heardAtMs);
         if (owner == SlotOwner.MYSELF) {
             fail("Slots were unexpectedly assigned to myself during import");

@@ -4,12 +4,12 @@ package dev.dunlin.node.keyspace;
 import dev.dunlin.clusterbus.model.SlotSet;
 
 /// The slots that are moved as a whole (CLUSTER MIGRATESLOTS), so that two nodes have their keys. Those of the slot's owner count; the
-/// others are copies, which must be deleted when the move is over, by whichever node has this data set then.
+/// others are copies, which must be deleted when the migration is over, by whichever node has this data set then.
 ///
 /// That is why the set belongs to the data set. It is in dump files, in the append-only file, and in the stream to replicas.
 ///
 /// Thread: owned by the node's loop.
-public final class MovingSlots {
+public final class MigratingSlots {
     /// Its name in files, and the beginning of the words that change it in the log.
     public static final String NAME = "moving-slots";
 

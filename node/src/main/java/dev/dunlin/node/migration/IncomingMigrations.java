@@ -27,10 +27,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The moves of slots to this node. Their sources ask, and this node answers.
+/// The slot migrations to this node. Their sources ask, and this node answers.
 ///
 /// Thread: owned by the node's loop.
-final class SlotReceivers {
+final class IncomingMigrations {
     /// How long this node's replicas may take for what has come so far, and then for the rest, during which clients wait.
     private static final long REPLICAS_MS_MAX = 10_000;
 
@@ -58,20 +58,20 @@ final class SlotReceivers {
     private final Keyspace keyspace;
     private final Replication replication;
     private final ClusterSide cluster;
-    private final MoveLog log;
+    private final MigrationHistory log;
     private final OldCopies oldCopies;
-    private final List<SlotReceiver> receivers = new ArrayList<>();
+    private final List<MigrationTarget> receivers = new ArrayList<>();
 
     /// The sources whose imports [#outOfMemory] has failed, until they disconnect.
     private final Set<Client> refusedForMemory = new HashSet<>();
 
-    SlotReceivers(
+    IncomingMigrations(
             NodeLoop loop,
             Settings settings,
             Keyspace keyspace,
             Replication replication,
             ClusterSide cluster,
-            MoveLog log,
+            MigrationHistory log,
             OldCopies oldCopies) {
         this.loop = loop;
         this.settings = settings;
@@ -84,7 +84,7 @@ final class SlotReceivers {
 
     SlotSet slots() {
         SlotSet slots = SlotSet.EMPTY;
-        for (SlotReceiver receiver : receivers) {
+        for (MigrationTarget receiver : receivers) {
             slots = receiver.rules().isOver() ? slots : slots.union(receiver.slots());
         }
         return slots;
@@ -93,7 +93,7 @@ final class SlotReceivers {
     /// {@return the slots whose keys must not be deleted}
     SlotSet keptSlots() {
         SlotSet slots = SlotSet.EMPTY;
-        for (SlotReceiver receiver : receivers) {
+        for (MigrationTarget receiver : receivers) {
             slots = receiver.rules().keepsCopies() ? slots.union(receiver.slots()) : slots;
         }
         return slots;
@@ -101,8 +101,8 @@ final class SlotReceivers {
 
     /// {@return how many keys have to be deleted before the first one may come}
     long expect(Client client, SlotMigrations.Offer offer) {
-        SlotReceiver known = find(client);
-        SlotReceiver receiver = known == null ? add(client, offer) : known;
+        MigrationTarget known = find(client);
+        MigrationTarget receiver = known == null ? add(client, offer) : known;
         if (receiver.rules().isOver()) {
             throw new CommandException(NO_SOURCE);
         }
@@ -122,7 +122,7 @@ final class SlotReceivers {
         return left;
     }
 
-    private SlotReceiver add(Client client, SlotMigrations.Offer offer) {
+    private MigrationTarget add(Client client, SlotMigrations.Offer offer) {
         requireNoFailedReplica();
         SlotSet slots = SlotMigrations.slots(offer.ranges());
         endEarlier(offer.source(), slots);
@@ -130,19 +130,22 @@ final class SlotReceivers {
             throw new CommandException(BUSY);
         }
         var record =
-                new MoveRecord(
+                new MigrationRecord(
                         offer.name(),
                         false,
                         offer.ranges(),
                         cluster.view().myself(),
                         offer.source(),
-                        SlotImport.State.CLEANING.word(),
+                        MigrationTargetRules.State.CLEANING.word(),
                         loop.steadyMs());
         log.add(record, receivers.size());
         long silenceMsMax = settings.get(Directives.REPL_TIMEOUT) * 1000L;
         var receiver =
-                new SlotReceiver(
-                        client, slots, record, new SlotImport(silenceMsMax, cluster.steadyMs()));
+                new MigrationTarget(
+                        client,
+                        slots,
+                        record,
+                        new MigrationTargetRules(silenceMsMax, cluster.steadyMs()));
         receivers.add(receiver);
         return receiver;
     }
@@ -163,7 +166,7 @@ final class SlotReceivers {
     /// Ends moves of the same slots from the same node. It would not begin another one if they were not over there; only the end of
     /// their connection has not been seen here yet.
     private void endEarlier(NodeId source, SlotSet slots) {
-        for (SlotReceiver receiver : receivers) {
+        for (MigrationTarget receiver : receivers) {
             if (receiver.record().source().equals(source) && receiver.slots().intersects(slots)) {
                 receiver.rules().fail(LOST_SOURCE);
                 receiver.progress(loop.steadyMs());
@@ -171,8 +174,8 @@ final class SlotReceivers {
         }
     }
 
-    private @Nullable SlotReceiver find(Client client) {
-        for (SlotReceiver receiver : receivers) {
+    private @Nullable MigrationTarget find(Client client) {
+        for (MigrationTarget receiver : receivers) {
             if (receiver.client() == client) {
                 return receiver;
             }
@@ -180,8 +183,8 @@ final class SlotReceivers {
         return null;
     }
 
-    private SlotReceiver require(Client client) {
-        SlotReceiver receiver = find(client);
+    private MigrationTarget require(Client client) {
+        MigrationTarget receiver = find(client);
         if (receiver == null || !receiver.rules().keepsCopies()) {
             throw new CommandException(wasRefusedForMemory(client) ? RespError.OOM : NO_SOURCE);
         }
@@ -190,7 +193,7 @@ final class SlotReceivers {
 
     /// Agrees to take the slots soon, when the replicas have what has come so far.
     void prepare(Client client) {
-        SlotReceiver receiver = require(client);
+        MigrationTarget receiver = require(client);
         whenReplicated(
                 client,
                 REPLICAS_MS_MAX,
@@ -205,11 +208,11 @@ final class SlotReceivers {
 
     /// Takes the slots, when the replicas have the rest too.
     void take(Client client) {
-        SlotReceiver receiver = require(client);
+        MigrationTarget receiver = require(client);
         whenReplicated(client, REPLICAS_REST_MS_MAX, () -> claim(receiver));
     }
 
-    private Consumer<ReplyWriter> claim(SlotReceiver receiver) {
+    private Consumer<ReplyWriter> claim(MigrationTarget receiver) {
         if (!receiver.rules().mayTake(cluster.steadyMs())) {
             return reply -> reply.error(TOO_LATE);
         }
@@ -261,7 +264,7 @@ final class SlotReceivers {
 
     void clientGone(Client client) {
         refusedForMemory.remove(client);
-        SlotReceiver receiver = find(client);
+        MigrationTarget receiver = find(client);
         if (receiver != null) {
             receiver.rules().fail(LOST_SOURCE);
         }
@@ -269,7 +272,7 @@ final class SlotReceivers {
 
     /// Fails all imports. A connection on which a long value is arriving is closed, because that takes memory too.
     void outOfMemory() {
-        for (SlotReceiver receiver : List.copyOf(receivers)) {
+        for (MigrationTarget receiver : List.copyOf(receivers)) {
             if (receiver.rules().keepsCopies()) {
                 receiver.rules()
                         .fail("OOM: the target node reached maxmemory during the slot import");
@@ -290,9 +293,9 @@ final class SlotReceivers {
         receivers.forEach(receiver -> receiver.rules().fail(reason));
     }
 
-    void look(ClusterView view) {
-        for (SlotReceiver receiver : List.copyOf(receivers)) {
-            receiver.look(view, cluster.steadyMs(), loop.steadyMs());
+    void checkProgress(ClusterView view) {
+        for (MigrationTarget receiver : List.copyOf(receivers)) {
+            receiver.checkProgress(view, cluster.steadyMs(), loop.steadyMs());
             if (receiver.rules().isOver()) {
                 receivers.remove(receiver);
             }

@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
 
 /// Joins the node to its cluster, and applies later changes of the directives that concern the cluster.
 ///
-/// Thread: owned by the node's loop, except [#take] and [#close], which may block and are called from other threads.
-final class ClusterSeat implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ClusterSeat.class);
+/// Thread: owned by the node's loop, except [#join] and [#close], which may block and are called from other threads.
+final class ClusterMembership implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
 
     private final NodeLoop loop;
     private final Settings settings;
@@ -41,7 +41,7 @@ final class ClusterSeat implements AutoCloseable {
 
     private String announcedIp = "";
 
-    ClusterSeat(
+    ClusterMembership(
             NodeLoop loop,
             Settings settings,
             Network network,
@@ -64,7 +64,7 @@ final class ClusterSeat implements AutoCloseable {
     /// Starts the bus.
     ///
     /// @param loaded the replication history that the loaded files contain
-    void take(Optional<SnapshotCut> loaded) throws IOException, NodesConfException {
+    void join(Optional<SnapshotCut> loaded) throws IOException, NodesConfException {
         HostStatus status = orders.restore(loaded);
         String name = settings.get(Directives.CLUSTER_ANNOUNCE_IP);
         String ip = AnnouncedIp.ofSystem().find(name);

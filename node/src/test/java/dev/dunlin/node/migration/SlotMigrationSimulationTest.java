@@ -3,8 +3,8 @@ package dev.dunlin.node.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.migration.SlotExport.State;
-import dev.dunlin.node.migration.SlotExport.Step;
+import dev.dunlin.node.migration.MigrationSourceRules.State;
+import dev.dunlin.node.migration.MigrationSourceRules.Step;
 import dev.dunlin.node.testkit.Seeds;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /// Both ends of a move in virtual time, with slow networks, lost connections and old copies.
 ///
 /// What must hold: from the moment in which the target claims the slots, the source serves nobody until it knows that.
-class SlotMoveSimulationTest {
+class SlotMigrationSimulationTest {
     private static final int SEEDS = 1000;
     private static final long NEVER = Long.MAX_VALUE;
     private static final long END_MS = 200_000;
@@ -27,8 +27,8 @@ class SlotMoveSimulationTest {
 
     private static final class World {
         private final Random random;
-        private final SlotExport source = new SlotExport(false, 5000);
-        private final SlotImport target = new SlotImport(5000, 0);
+        private final MigrationSourceRules source = new MigrationSourceRules(false, 5000);
+        private final MigrationTargetRules target = new MigrationTargetRules(5000, 0);
         private final int delayMsMax;
         private final long linkLostMs;
         private final long newsMs;
@@ -87,7 +87,7 @@ class SlotMoveSimulationTest {
                 }
             }
             boolean knows = claimedMs != NEVER && nowMs >= claimedMs + newsMs;
-            source.look(knows ? SlotOwner.PARTNER : SlotOwner.MYSELF, nowMs - 20, nowMs);
+            source.checkProgress(knows ? SlotOwner.PARTNER : SlotOwner.MYSELF, nowMs - 20, nowMs);
             if (!source.holds() && source.copies()) {
                 changed += random.nextInt(20) == 0 ? random.nextInt(300) : 0;
             }

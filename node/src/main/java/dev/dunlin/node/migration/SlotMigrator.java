@@ -6,8 +6,8 @@ import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.SlotMigrationInfo;
 import dev.dunlin.node.command.SlotMigrations;
-import dev.dunlin.node.command.SlotMove;
 import dev.dunlin.node.command.Watches;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.log.WriteLog;
@@ -20,24 +20,24 @@ import io.netty.channel.ChannelFactory;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// All moves of whole slots from and to this node, and what they leave behind.
+/// All slot migrations from and to this node, and what they leave behind.
 ///
 /// Thread: owned by the node's loop.
-public final class SlotMoves implements SlotMigrations {
+public final class SlotMigrator implements SlotMigrations {
     private final NodeLoop loop;
     private final ClusterSide cluster;
     private final CommandContext context;
-    private final MoveLog log;
+    private final MigrationHistory log;
     private final OldCopies oldCopies;
-    private final SlotSenders senders;
-    private final SlotReceivers receivers;
+    private final OutgoingMigrations senders;
+    private final IncomingMigrations receivers;
 
     /// Slots that went to another node, and whose keys were not marked as old copies yet.
     private SlotSet lost = SlotSet.EMPTY;
 
     /// @param deletions deletes keys that belong to another node
     /// @param retryHeld runs the commands that waited for slots
-    public SlotMoves(
+    public SlotMigrator(
             NodeLoop loop,
             ChannelFactory<Channel> sockets,
             Settings settings,
@@ -51,7 +51,9 @@ public final class SlotMoves implements SlotMigrations {
         this.loop = loop;
         this.cluster = cluster;
         this.context = context;
-        log = new MoveLog(() -> settings.get(Directives.CLUSTER_SLOT_MIGRATION_LOG_MAX_LEN));
+        log =
+                new MigrationHistory(
+                        () -> settings.get(Directives.CLUSTER_SLOT_MIGRATION_LOG_MAX_LEN));
         oldCopies =
                 new OldCopies(
                         loop,
@@ -61,11 +63,11 @@ public final class SlotMoves implements SlotMigrations {
                         cluster::viewOfPrimary,
                         this::slotsInUse);
         senders =
-                new SlotSenders(
+                new OutgoingMigrations(
                         loop, sockets, settings, context, cluster, log, oldCopies, retryHeld,
                         random);
         receivers =
-                new SlotReceivers(
+                new IncomingMigrations(
                         loop, settings, context.keyspace(), replication, cluster, log, oldCopies);
     }
 
@@ -96,7 +98,7 @@ public final class SlotMoves implements SlotMigrations {
     }
 
     @Override
-    public List<SlotMove> list() {
+    public List<SlotMigrationInfo> list() {
         return log.shown(context.unixMs() - context.steadyMs());
     }
 
@@ -135,7 +137,7 @@ public final class SlotMoves implements SlotMigrations {
     /// The keys of these slots now belong to another node.
     public void lost(SlotSet slots) {
         lost = lost.union(slots);
-        look();
+        checkProgress();
         // This node will not hear of further changes, so EXEC cannot rely on these keys.
         for (int i = 0;
                 i < context.keyspace().databases() && !context.listeners().watches().isEmpty();
@@ -170,7 +172,7 @@ public final class SlotMoves implements SlotMigrations {
         return receivers.wasRefusedForMemory(client);
     }
 
-    /// A client has disconnected. If it has sent slots, the move is over.
+    /// A client has disconnected. If it has sent slots, the migration is over.
     public void clientGone(Client client) {
         receivers.clientGone(client);
     }
@@ -182,13 +184,13 @@ public final class SlotMoves implements SlotMigrations {
         receivers.fail("A failover occurred during slot import");
     }
 
-    /// Looks at what has changed. Called at each tick, and when the cluster has changed.
-    public void look() {
+    /// Lets each slot migration check its deadlines and the owner of its slots. Called at each tick, and when the cluster has changed.
+    public void checkProgress() {
         if (!cluster.hasJoined()) {
             return;
         }
-        senders.look(cluster.view());
-        receivers.look(cluster.view());
+        senders.checkProgress(cluster.view());
+        receivers.checkProgress(cluster.view());
         if (!lost.isEmpty() && cluster.viewOfPrimary() != null) {
             oldCopies.add(lost);
             lost = SlotSet.EMPTY;

@@ -7,10 +7,10 @@ import java.util.Map;
 
 /// Limits the buffers of all clients that have not authenticated or are in a TLS handshake, so that they cannot push other clients out of [ClientMemory].
 ///
-/// When the room is full, the one that has been in it longest is disconnected. A real client needs it only for a moment, so it still gets in.
+/// Over the limit, the oldest such client is disconnected. A real client is counted only for a moment, so it still gets in.
 ///
 /// Thread: owned by the node's loop.
-final class StrangerRoom {
+final class UnauthenticatedBuffers {
 
     private static final long BYTES_MAX = 32L << 20;
 
@@ -20,11 +20,11 @@ final class StrangerRoom {
     private long usedBytes;
 
     /// @param clientBytes what the buffers of all clients may take
-    StrangerRoom(long clientBytes) {
+    UnauthenticatedBuffers(long clientBytes) {
         limitBytes = Math.min(BYTES_MAX, clientBytes / 4);
     }
 
-    /// Notes what the buffers of a client take now; 0 if it is gone, or no stranger any more.
+    /// Notes what the buffers of a client take now; 0 if it is gone, or has authenticated.
     void hold(ClientConnection connection, long bytes) {
         Long before = bytes == 0 ? holders.remove(connection) : holders.put(connection, bytes);
         usedBytes += bytes - (before == null ? 0 : before);
@@ -32,7 +32,7 @@ final class StrangerRoom {
             Map.Entry<ClientConnection, Long> oldest = holders.pollFirstEntry();
             usedBytes -= oldest.getValue();
             // Its AUTH may have run since it was counted.
-            if (oldest.getKey().isStranger()) {
+            if (oldest.getKey().isUnauthenticated()) {
                 full.about(
                         oldest.getKey().peerAddress(),
                         "such clients take more than " + limitBytes + " bytes together");

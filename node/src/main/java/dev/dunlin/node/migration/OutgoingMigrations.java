@@ -28,11 +28,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// The moves of slots away from this node: it starts them, tells them which keys have changed, and keeps clients away from slots that
+/// The slot migrations away from this node: it starts them, tells them which keys have changed, and keeps clients away from slots that
 /// are about to change their owner.
 ///
 /// Thread: owned by the node's loop.
-final class SlotSenders implements KeyChanges {
+final class OutgoingMigrations implements KeyChanges {
     /// How many moves run at the same time; others wait.
     private static final int RUNNING_MAX = 4;
 
@@ -41,24 +41,24 @@ final class SlotSenders implements KeyChanges {
     private final Settings settings;
     private final CommandContext context;
     private final ClusterSide cluster;
-    private final MoveLog log;
+    private final MigrationHistory log;
     private final OldCopies oldCopies;
     private final Runnable retryHeld;
     private final RandomGenerator random;
     private final KeyRouting routing = new KeyRouting();
-    private final Deque<SlotSender> waiting = new ArrayDeque<>();
-    private final List<SlotSender> running = new ArrayList<>();
+    private final Deque<MigrationSource> waiting = new ArrayDeque<>();
+    private final List<MigrationSource> running = new ArrayList<>();
     private SlotSet held = SlotSet.EMPTY;
     private String haltAt = "";
 
     /// @param retryHeld runs the commands that waited for slots
-    SlotSenders(
+    OutgoingMigrations(
             NodeLoop loop,
             ChannelFactory<Channel> sockets,
             Settings settings,
             CommandContext context,
             ClusterSide cluster,
-            MoveLog log,
+            MigrationHistory log,
             OldCopies oldCopies,
             Runnable retryHeld,
             RandomGenerator random) {
@@ -76,10 +76,10 @@ final class SlotSenders implements KeyChanges {
     /// {@return the slots of all moves that have not ended}
     SlotSet slots() {
         SlotSet slots = SlotSet.EMPTY;
-        for (SlotSender sender : running) {
+        for (MigrationSource sender : running) {
             slots = slots.union(sender.slots());
         }
-        for (SlotSender sender : waiting) {
+        for (MigrationSource sender : waiting) {
             slots = slots.union(sender.slots());
         }
         return slots;
@@ -87,19 +87,19 @@ final class SlotSenders implements KeyChanges {
 
     void add(SlotMigrations.Order order) {
         var record =
-                new MoveRecord(
+                new MigrationRecord(
                         NodeId.random(random).toString(),
                         true,
                         order.ranges(),
                         order.target(),
                         cluster.view().myself(),
-                        SlotExport.State.CONNECTING.word(),
+                        MigrationSourceRules.State.CONNECTING.word(),
                         loop.steadyMs());
         log.add(record, running.size() + waiting.size());
         List<String> credentials = PeerCredentials.of(settings);
         long silenceMsMax = settings.get(Directives.REPL_TIMEOUT) * 1000L;
         waiting.add(
-                new SlotSender(
+                new MigrationSource(
                         loop,
                         context,
                         cluster,
@@ -107,7 +107,7 @@ final class SlotSenders implements KeyChanges {
                         record,
                         order.ranges(),
                         order.slots(),
-                        new SlotExport(!credentials.isEmpty(), silenceMsMax),
+                        new MigrationSourceRules(!credentials.isEmpty(), silenceMsMax),
                         credentials,
                         HeapBudget.queueBytesMax() / 2));
     }
@@ -117,7 +117,7 @@ final class SlotSenders implements KeyChanges {
         while (running.size() < RUNNING_MAX
                 && !waiting.isEmpty()
                 && cluster.viewOfPrimary() != null) {
-            SlotSender next = waiting.remove();
+            MigrationSource next = waiting.remove();
             running.add(next);
             next.haltAt(haltAt);
             // From now on a successor of this node must ask who has the slots.
@@ -126,9 +126,9 @@ final class SlotSenders implements KeyChanges {
         }
     }
 
-    /// Called when a move has entered another state.
+    /// Called when a migration has entered another state.
     private void progressed() {
-        for (SlotSender sender : List.copyOf(running)) {
+        for (MigrationSource sender : List.copyOf(running)) {
             if (sender.rules().state().isLast()) {
                 running.remove(sender);
                 keepSlots(sender.rules().epochInDoubt());
@@ -137,7 +137,7 @@ final class SlotSenders implements KeyChanges {
         SlotSet before = held;
         held = SlotSet.EMPTY;
         boolean copies = false;
-        for (SlotSender sender : running) {
+        for (MigrationSource sender : running) {
             held = sender.rules().holds() ? held.union(sender.slots()) : held;
             copies |= sender.rules().copies();
         }
@@ -160,7 +160,7 @@ final class SlotSenders implements KeyChanges {
     /// {@return false when there was nothing that can still be stopped}
     boolean cancel() {
         boolean any = false;
-        for (SlotSender sender : all()) {
+        for (MigrationSource sender : all()) {
             any |= sender.rules().cancel();
         }
         endWaiting();
@@ -172,20 +172,20 @@ final class SlotSenders implements KeyChanges {
         endWaiting();
     }
 
-    private List<SlotSender> all() {
-        List<SlotSender> all = new ArrayList<>(running);
+    private List<MigrationSource> all() {
+        List<MigrationSource> all = new ArrayList<>(running);
         all.addAll(waiting);
         return all;
     }
 
     private void endWaiting() {
-        List<SlotSender> ended = all();
+        List<MigrationSource> ended = all();
         waiting.clear();
-        ended.forEach(SlotSender::progress);
+        ended.forEach(MigrationSource::progress);
     }
 
-    void look(ClusterView view) {
-        List.copyOf(running).forEach(sender -> sender.look(view));
+    void checkProgress(ClusterView view) {
+        List.copyOf(running).forEach(sender -> sender.checkProgress(view));
         start();
     }
 
@@ -195,7 +195,7 @@ final class SlotSenders implements KeyChanges {
     }
 
     void close() {
-        running.forEach(SlotSender::close);
+        running.forEach(MigrationSource::close);
     }
 
     /// {@return whether a command must wait, because its slots are about to change their owner}
@@ -228,7 +228,7 @@ final class SlotSenders implements KeyChanges {
 
     @Override
     public boolean concerns(int slot) {
-        for (SlotSender sender : running) {
+        for (MigrationSource sender : running) {
             if (sender.concerns(slot)) {
                 return true;
             }
@@ -239,7 +239,7 @@ final class SlotSenders implements KeyChanges {
     @Override
     public void changed(int database, byte[] key) {
         int slot = Slot.ofKey(key);
-        for (SlotSender sender : running) {
+        for (MigrationSource sender : running) {
             if (sender.concerns(slot)) {
                 sender.changed(new KeyName(database, key));
             }

@@ -10,15 +10,16 @@ import org.slf4j.LoggerFactory;
 /// Slots that come from another node, whose connection is an ordinary client that may write to them.
 ///
 /// Thread: owned by the node's loop.
-final class SlotReceiver {
-    private static final Logger LOG = LoggerFactory.getLogger(SlotReceiver.class);
+final class MigrationTarget {
+    private static final Logger LOG = LoggerFactory.getLogger(MigrationTarget.class);
 
     private final SlotSet slots;
     private final Client client;
-    private final MoveRecord record;
-    private final SlotImport rules;
+    private final MigrationRecord record;
+    private final MigrationTargetRules rules;
 
-    SlotReceiver(Client client, SlotSet slots, MoveRecord record, SlotImport rules) {
+    MigrationTarget(
+            Client client, SlotSet slots, MigrationRecord record, MigrationTargetRules rules) {
         this.client = client;
         this.slots = slots;
         this.record = record;
@@ -33,11 +34,11 @@ final class SlotReceiver {
         return slots;
     }
 
-    MoveRecord record() {
+    MigrationRecord record() {
         return record;
     }
 
-    SlotImport rules() {
+    MigrationTargetRules rules() {
         return rules;
     }
 
@@ -45,13 +46,14 @@ final class SlotReceiver {
     ///
     /// @param steadyMs the steady clock at this instant
     /// @param turnMs the steady clock at the start of the loop's turn
-    void look(ClusterView view, long steadyMs, long turnMs) {
+    void checkProgress(ClusterView view, long steadyMs, long turnMs) {
         if (client.blocked() == null) {
             // A command that has to wait is tried again and again, even if its sender is gone.
             record.heard(client.lastCommandAtMs());
         }
         long silentMs = Math.max(0, turnMs - record.heardMs());
-        rules.look(SlotOwner.of(view, slots, record.source()), steadyMs - silentMs, steadyMs);
+        rules.checkProgress(
+                SlotOwner.of(view, slots, record.source()), steadyMs - silentMs, steadyMs);
         progress(turnMs);
     }
 

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 /// Moves slots from one scratch node to another, each time a new one.
 ///
 /// Thread: one owner.
-final class MoveExercise implements AutoCloseable {
+final class MigrationExercise implements AutoCloseable {
     private static final int BATCHES = 6;
     private static final int KEYS_PER_BATCH = 10;
 
@@ -23,7 +23,7 @@ final class MoveExercise implements AutoCloseable {
     private final BitSet moved = new BitSet();
     private int tag;
 
-    MoveExercise(ScratchNode source, ScratchNode target) throws IOException {
+    MigrationExercise(ScratchNode source, ScratchNode target) throws IOException {
         this.source = source;
         this.target = target;
         this.atSource = source.connect();
