@@ -182,7 +182,7 @@ public final class StreamClaimCommands {
             }
             delivery =
                     groups.deliver(group, StreamGroups.MISSING, id.ms(), id.seq(), ctx.unixMs(), 1);
-        } else if (minIdleMs > 0 && ctx.unixMs() - groups.deliveredMs(delivery) < minIdleMs) {
+        } else if (!groups.isIdle(delivery, minIdleMs, ctx.unixMs())) {
             // The idle time is negative on a replica whose clock is behind, so 0 means no check.
             return false;
         }
@@ -297,7 +297,7 @@ public final class StreamClaimCommands {
                 continue;
             }
             // The idle time is negative if the clock has gone back since the delivery.
-            if (minIdleMs == 0 || ctx.unixMs() - groups.deliveredMs(delivery) >= minIdleMs) {
+            if (groups.isIdle(delivery, minIdleMs, ctx.unixMs())) {
                 groups.delivered(
                         delivery, ctx.unixMs(), groups.deliveries(delivery) + (justIds ? 0 : 1));
                 byte[] idText = StreamId.text(id.ms(), id.seq());

@@ -171,8 +171,7 @@ public final class StreamPendingCommands {
         long found = at;
         while (found != StreamGroups.NONE
                 && end.comparedTo(groups.ms(found), groups.seq(found)) >= 0) {
-            long idleMs = ctx.unixMs() - groups.deliveredMs(groups.delivery(found));
-            if (minIdleMs == 0 || idleMs >= minIdleMs) {
+            if (groups.isIdle(groups.delivery(found), minIdleMs, ctx.unixMs())) {
                 return found;
             }
             found = groups.next(found);

@@ -374,6 +374,12 @@ public final class StreamGroups {
         return position == NONE ? MISSING : trees.payload(position);
     }
 
+    /// {@return whether the entry was last delivered at least `minIdleMs` ago} A minimum of 0 accepts every entry, even one whose
+    /// delivery time is in the future.
+    public boolean isIdle(int delivery, long minIdleMs, long unixMs) {
+        return minIdleMs == 0 || unixMs - deliveredMs(delivery) >= minIdleMs;
+    }
+
     /// {@return when the entry was last delivered, Unix time in milliseconds}
     public long deliveredMs(int delivery) {
         return Memory.getLong(allocator.address(delivery) + StreamLayout.DELIVERY_TIME);
