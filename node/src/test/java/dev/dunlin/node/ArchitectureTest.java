@@ -1,23 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node;
 
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.dunlin.clusterbus.SteadyClock;
 import dev.dunlin.node.config.Setting;
 import java.lang.foreign.MemorySegment;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /// Which package may depend on which. Think hard before you change a rule here: each one keeps a part of the node readable, and
 /// testable, without the rest.
@@ -29,10 +36,22 @@ class ArchitectureTest {
     private static final String KEYSPACE = ROOT + ".keyspace..";
     private static final String ENGINE = ROOT + ".command";
 
-    /// The packages of the commands themselves, one for each type and group.
-    private static final String FAMILIES = ROOT + ".command.(*)..";
+    /// The sub-packages on which the engine builds.
+    private static final String[] BELOW_ENGINE = {
+        ENGINE + ".args", ENGINE + ".log", ENGINE + ".link", ENGINE + ".stats"
+    };
 
-    private static final String ANY_FAMILY = ROOT + ".command.*..";
+    /// The sub-packages that several families share.
+    private static final String[] ABOVE_ENGINE = {ENGINE + ".support", ENGINE + ".docs"};
+
+    /// The commands themselves: every other sub-package is the family of one type or group.
+    private static final DescribedPredicate<JavaClass> FAMILY =
+            resideInAnyPackage(ENGINE + ".*..")
+                    .and(not(resideInAnyPackage(BELOW_ENGINE)))
+                    .and(not(resideInAnyPackage(ABOVE_ENGINE)));
+
+    private static final String DURABILITY = ROOT + ".durability";
+    private static final String ENCODING = ROOT + ".value.encoding";
     private static final String GENERIC = ROOT + ".command.generic..";
     private static final String CONFIG = ROOT + ".config";
     private static final String SERVER = ROOT + ".server..";
@@ -75,7 +94,7 @@ class ArchitectureTest {
                     .resideInAnyPackage(
                             ROOT + ".value..",
                             ROOT + ".resp..",
-                            ROOT + ".persistence.*..",
+                            ROOT + ".persistence..",
                             ROOT + ".replication..",
                             ROOT + ".eviction..",
                             ROOT + ".observe..",
@@ -87,26 +106,70 @@ class ArchitectureTest {
                     .because("they are written and read by tools and other servers too");
 
     @ArchTest
+    static final ArchRule PERSISTENCE_KNOWS_NO_CLIENT =
+            noClasses()
+                    .that()
+                    .resideInAPackage(ROOT + ".persistence..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage(ROOT + ".client..")
+                    .because("files are written the same way, whoever waits for them");
+
+    @ArchTest
+    static final ArchRule THE_REPLY_BARRIER_KNOWS_NOBODY =
+            knowsOnly(DURABILITY, DURABILITY)
+                    .because("connections, files and the cluster all depend on it");
+
+    @ArchTest
+    static final ArchRule ENCODINGS_KNOW_NO_TYPE =
+            knowsOnly(ENCODING, ENCODING, OFFHEAP, ROOT + ".resp")
+                    .because("several types and the file formats share them");
+
+    @ArchTest
+    static final ArchRule THE_BASE_OF_THE_ENGINE_KNOWS_NO_COMMAND =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage(BELOW_ENGINE)
+                    .should()
+                    .dependOnClassesThat(
+                            resideInAnyPackage(ENGINE + "..")
+                                    .and(not(resideInAnyPackage(BELOW_ENGINE))))
+                    .because("arguments and the log are understood without the engine");
+
+    @ArchTest
+    static final ArchRule SHARED_CODE_KNOWS_NO_FAMILY =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage(ABOVE_ENGINE)
+                    .should()
+                    .dependOnClassesThat(FAMILY)
+                    .because("it would make the families depend on each other");
+
+    @ArchTest
     static final ArchRule THE_ENGINE_KNOWS_NO_FAMILY =
             noClasses()
                     .that()
                     .resideInAPackage(ENGINE)
+                    .or()
+                    .resideInAnyPackage(BELOW_ENGINE)
                     .should()
-                    .dependOnClassesThat()
-                    .resideInAnyPackage(
-                            ANY_FAMILY,
-                            ROOT + ".client..",
-                            ROOT + ".persistence",
-                            ROOT + ".upkeep..",
-                            ROOT + ".migration..")
+                    .dependOnClassesThat(
+                            FAMILY.or(resideInAnyPackage(ABOVE_ENGINE))
+                                    .or(
+                                            resideInAnyPackage(
+                                                    ROOT + ".client..",
+                                                    ROOT + ".persistence",
+                                                    ROOT + ".upkeep..",
+                                                    ROOT + ".migration..")))
                     .because("a new family of commands changes nothing in how commands run");
 
     @ArchTest
     static final ArchRule FAMILIES_KNOW_NO_OTHER =
-            slices().matching(FAMILIES)
+            slices().matching(ENGINE + ".(*)..")
                     .should()
                     .notDependOnEachOther()
-                    .ignoreDependency(resideInAnyPackage(GENERIC), resideInAnyPackage(ANY_FAMILY))
+                    .ignoreDependency(resideInAnyPackage(GENERIC), FAMILY)
+                    .ignoreDependency(alwaysTrue(), not(FAMILY))
                     .because(
                             "each type is read alone; only commands for all types, such as SORT, know"
                                     + " several");
@@ -224,6 +287,98 @@ class ArchitectureTest {
                     .because(
                             "a clock that is set must not end links, waits or elections: use NodeLoop.steadyMs or"
                                     + " CommandContext.steadyMs");
+
+    @ArchTest
+    static void givenTheListsOfThisTest_whenAClassOrMethodIsRenamed_thenNoRuleLosesItSilently(
+            JavaClasses node) {
+        assertThat(RULES).allMatch(rule -> node.contain(ROOT + "." + rule));
+        assertThat(node.stream().map(JavaClass::getSimpleName).toList()).containsAll(DATED);
+        assertThat(WALL_CLOCKS)
+                .filteredOn(clock -> clock.startsWith(ROOT))
+                .allSatisfy(clock -> {
+                    int dot = clock.lastIndexOf('.');
+                    assertThat(
+                                    node.get(clock.substring(0, dot))
+                                            .tryGetMethod(clock.substring(dot + 1)))
+                            .isPresent();
+                });
+    }
+
+    /// The classes that only decide. Their callers pass in the time and the facts, and do the I/O. A class whose name ends in `Rules` need
+    /// not be listed.
+    private static final Set<String> RULES =
+            Set.of(
+                    "client.OutputWatch",
+                    "client.RequestRoom",
+                    "cluster.HandOver",
+                    "cluster.RoutingTable",
+                    "cluster.SlotRouter",
+                    "durability.ReplyBarrier",
+                    "eviction.DefragEffort",
+                    "eviction.EvictionPool",
+                    "eviction.Victims",
+                    "health.Readiness",
+                    "persistence.SavePoints",
+                    "persistence.SaveTries",
+                    "persistence.aof.GroupCommit",
+                    "persistence.aof.HistoryTrack",
+                    "replication.DataAge",
+                    "replication.Failover",
+                    "replication.OlderPrimaryCheck",
+                    "replication.PsyncDecision",
+                    "replication.PsyncHandshake",
+                    "replication.ReplicaAcks",
+                    "replication.ReplicaRoom",
+                    "replication.ReplicationCron",
+                    "replication.ReplicationHistory",
+                    "replication.SnapshotPace",
+                    "replication.SyncBackoff");
+
+    private static boolean isRule(JavaClass subject) {
+        String name = outermost(subject).getName();
+        return name.endsWith("Rules") || RULES.contains(name.substring(ROOT.length() + 1));
+    }
+
+    /// Clocks, threads and unseeded randomness that are not a whole package.
+    private static final Set<String> IMPURE =
+            Set.of(
+                    "java.lang.System.currentTimeMillis",
+                    "java.lang.System.nanoTime",
+                    "java.lang.Math.random",
+                    "java.util.Random.<init>",
+                    "java.util.SplittableRandom.<init>");
+
+    @ArchTest
+    static final ArchRule RULES_DO_NO_IO =
+            noClasses()
+                    .that(describe("are rules", ArchitectureTest::isRule))
+                    .should()
+                    .dependOnClassesThat(
+                            resideInAnyPackage(
+                                            "java.io..",
+                                            "java.net..",
+                                            "java.nio.channels..",
+                                            "java.nio.file..",
+                                            "java.security..",
+                                            "java.time..",
+                                            "java.util.concurrent..",
+                                            "io.netty..",
+                                            "org.slf4j..",
+                                            ROOT + ".loop..",
+                                            ROOT + ".process..")
+                                    .and(not(belongToAnyOf(TimeUnit.class)))
+                                    .or(belongToAnyOf(Thread.class, SteadyClock.class)))
+                    .orShould()
+                    .accessTargetWhere(
+                            describe(
+                                    "it reads a clock or is random",
+                                    access ->
+                                            IMPURE.contains(
+                                                    access.getTargetOwner().getName()
+                                                            + "."
+                                                            + access.getName())))
+                    .because(
+                            "a test must be able to run them with any time and any order of events");
 
     private static boolean isRead(JavaField directive) {
         return directive.getAccessesToSelf().stream()
