@@ -48,6 +48,9 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLink.class);
     private static final int DATABASE_DIGITS_MAX = 9;
 
+    /// The kernel doubles the pause between its attempts to connect. After a partition, a new connection gets through sooner.
+    private static final long CONNECT_MS_MAX = 5000;
+
     /// The link has not carried a write.
     static final long NO_WRITE = -1;
 
@@ -236,7 +239,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         }
     }
 
-    /// Tells the primary that this node is alive and still loading.
+    /// Shows the primary that this node is alive, and tests the connection.
     void sendKeepAlive() {
         sendText("\n");
     }
@@ -296,7 +299,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(
                                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                                (int) Math.min(config.timeoutMs(), Integer.MAX_VALUE))
+                                (int) Math.min(config.timeoutMs(), CONNECT_MS_MAX))
                         .option(ChannelOption.RECVBUF_ALLOCATOR, new ReceiveBuffers())
                         .handler(this)
                         .connect(address);

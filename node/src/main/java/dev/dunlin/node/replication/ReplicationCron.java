@@ -8,11 +8,15 @@ import java.util.List;
 ///
 /// Both sides have a heartbeat of one second. A primary sends line ends to replicas that wait for a snapshot, appends a PING to
 /// the stream every `repl-ping-replica-period`, and drops replicas that were silent for `repl-timeout`. A replica sends its
-/// offset, or line ends while it loads, and drops the link when the primary is silent.
+/// offset, or line ends while it loads or waits, and drops the link when the primary is silent.
 ///
 /// Thread: none of its own.
 public final class ReplicationCron {
     private static final long BEAT_MS = 1000;
+
+    /// A replica that has waited this long sends line ends. If the primary's end of the connection is gone, they cause a reset.
+    /// Otherwise the replica would wait for `repl-timeout` before it reconnects.
+    private static final long PROBE_AFTER_MS = 2000;
 
     /// Something to do.
     public sealed interface Duty {
@@ -34,7 +38,7 @@ public final class ReplicationCron {
         /// Tell the primary our offset.
         record SendAck() implements Duty {}
 
-        /// Tell the primary that we are alive, while loading.
+        /// Send a line end to the primary, which ignores it.
         record SendKeepAlive() implements Duty {}
 
         /// Close the link and connect again: the primary is silent.
@@ -78,7 +82,7 @@ public final class ReplicationCron {
             return duties;
         }
         nextBeatMs = steadyMs + BEAT_MS;
-        linkBeat(view, duties);
+        linkBeat(steadyMs, view, duties);
         ping(steadyMs, config, view, duties);
         replicaBeat(steadyMs, config, view, duties);
         backlog(steadyMs, config, view, duties);
@@ -99,12 +103,17 @@ public final class ReplicationCron {
         }
     }
 
-    private static void linkBeat(View view, List<Duty> duties) {
+    private static void linkBeat(long steadyMs, View view, List<Duty> duties) {
         switch (view.link()) {
             case CONNECT -> duties.add(new Duty.Connect());
             case LOADING -> duties.add(new Duty.SendKeepAlive());
             case CONNECTED -> duties.add(new Duty.SendAck());
-            case NONE, CONNECTING, HANDSHAKE, TRANSFER -> {}
+            case HANDSHAKE, TRANSFER -> {
+                if (steadyMs - view.linkHeardMs() >= PROBE_AFTER_MS) {
+                    duties.add(new Duty.SendKeepAlive());
+                }
+            }
+            case NONE, CONNECTING -> {}
         }
     }
 

@@ -94,12 +94,20 @@ class ReplicationCronTest {
         assertThat(cron.tick(0, config, replica(LinkState.CONNECT, 0)))
                 .containsExactly(new Duty.Connect());
         assertThat(cron.tick(1_000, config, replica(LinkState.CONNECTING, 0))).isEmpty();
-        assertThat(cron.tick(2_000, config, replica(LinkState.HANDSHAKE, 0))).isEmpty();
+        assertThat(cron.tick(2_000, config, replica(LinkState.HANDSHAKE, 1_500))).isEmpty();
         assertThat(cron.tick(3_000, config, replica(LinkState.TRANSFER, 3_000))).isEmpty();
         assertThat(cron.tick(4_000, config, replica(LinkState.LOADING, 0)))
                 .containsExactly(new Duty.SendKeepAlive());
         assertThat(cron.tick(5_000, config, replica(LinkState.CONNECTED, 5_000)))
                 .containsExactly(new Duty.SendAck());
+    }
+
+    @Test
+    void givenAReplicaThatWaits_whenThePrimaryIsSilentForTwoSeconds_thenItProbesTheConnection() {
+        assertThat(cron.tick(2_000, config, replica(LinkState.HANDSHAKE, 0)))
+                .containsExactly(new Duty.SendKeepAlive());
+        assertThat(cron.tick(3_000, config, replica(LinkState.TRANSFER, 0)))
+                .containsExactly(new Duty.SendKeepAlive());
     }
 
     @Test
