@@ -114,7 +114,7 @@ public final class Main {
             log.get().open(settings);
         } else {
             log().warn(
-                            "directives about the log have no effect, because Logback has a configuration file");
+                            "logging directives have no effect, because Logback has a configuration file");
         }
         Thread.setDefaultUncaughtExceptionHandler(
                 (_, cause) -> log().error("thread has failed", cause));

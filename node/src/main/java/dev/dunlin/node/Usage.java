@@ -12,38 +12,38 @@ final class Usage {
                    ./dunlin-node -h or --help
                    ./dunlin-node check-aof [--fix|--truncate-to-timestamp TIME] <file.manifest|file.aof>
 
-            An option is a directive of redis.conf with two dashes in front; the last word about a directive counts:
-            the file first, then stdin, then the options. redis-cli and every other Redis client can connect.
+            An option is a redis.conf directive with two dashes in front. If a directive is repeated, the last value wins:
+            the file is read first, then stdin, then the options. redis-cli and every other Redis client can connect.
 
-            Options of Dunlin's own:
-              --nodes N                  Host N nodes in this process, on consecutive ports from --port on, each on a
-                                         thread of its own and with its files in <dir>/node-<port>. One per core is right.
-              --io-transport NAME        io_uring, epoll, nio, or auto (default): the best that works here.
+            Options that Redis does not have:
+              --nodes N                  Run N nodes in this process, on consecutive ports from --port. Each has its own
+                                         thread, and its files in <dir>/node-<port>. Use one node per CPU core.
+              --io-transport NAME        io_uring, epoll, nio, or auto (default): the best available.
               --http-port N              Serve /metrics for Prometheus, and /live and /ready for health checks, over HTTP.
 
-            Often needed:
-              --port 6379                The port for clients. The cluster bus takes this + 10000.
+            Common options:
+              --port 6379                The port for clients. The cluster bus uses this port + 10000.
               --bind 127.0.0.1           Listen on this address only.
-              --dir PATH                 Where files are kept; made when it is missing.
-              --appendonly yes           Log every write to disk; --appendfsync always|everysec|no says how surely.
+              --dir PATH                 The data directory; created if it is missing.
+              --appendonly yes           Log every write to disk; --appendfsync always|everysec|no sets the fsync policy.
               --maxmemory 2gb            Refuse writes that would need more memory.
-              --requirepass-file PATH    Clients must say AUTH with a password from this file; --aclfile PATH has users.
-                                         Without a password, only this machine is served, unless --protected-mode no.
+              --requirepass-file PATH    Require AUTH with a password from this file; --aclfile PATH defines users.
+                                         Without a password, only local clients are served, unless --protected-mode no.
               --tls-port N               Serve TLS, with --tls-cert-file, --tls-key-file and --tls-ca-cert-file.
-              --cluster-enabled yes      Be a node of a cluster; then join nodes with redis-cli --cluster create.
-              --cluster-node-timeout MS  A node that is silent so long has failed; 15000 when not given.
-              --replicaof HOST PORT      Follow a primary (without a cluster).
+              --cluster-enabled yes      Run in cluster mode; then join nodes with redis-cli --cluster create.
+              --cluster-node-timeout MS  Time without an answer after which a node counts as failing; default 15000.
+              --replicaof HOST PORT      Replicate from a primary (not in cluster mode).
               --auto-failover-on-shutdown yes
-                                         A primary of a cluster that is told to end hands its slots to a replica first.
+                                         In cluster mode, a primary fails over to a replica before it shuts down.
 
             As a service (docs/service.md):
               --logfile PATH             Log to this file instead of the standard output; logrotate needs no signal.
               --loglevel LEVEL           debug, verbose, notice (default), warning or nothing.
               --log-format FORMAT        text (default), logfmt or json.
-              --supervised systemd       Tell systemd when the data is loaded, for a unit with Type=notify.
-              --daemonize yes            Go to the background; --pidfile PATH keeps the id of the process.
+              --supervised systemd       Notify systemd when the data is loaded, for a unit with Type=notify.
+              --daemonize yes            Run in the background; --pidfile PATH stores the process id.
 
-            SIGTERM and SIGINT end the process as SHUTDOWN does, with status 0. The status is 1 if it cannot start or has to stop.
+            SIGTERM and SIGINT act like SHUTDOWN: the exit status is 0. It is 1 if a node cannot start or stops on an error.
 
             Examples:
               ./dunlin-node                                       one node on port 6379
@@ -53,7 +53,7 @@ final class Usage {
               ./dunlin-node --nodes 6 --port 7000 --cluster-enabled yes --dir data
               redis-cli --cluster create 127.0.0.1:700{0..5} --cluster-replicas 1
 
-            CONFIG GET * shows all directives of a running node, CONFIG SET changes them, CONFIG REWRITE keeps them.
+            CONFIG GET * shows all directives of a running node, CONFIG SET changes them, CONFIG REWRITE saves them.
             """;
 
     private Usage() {}

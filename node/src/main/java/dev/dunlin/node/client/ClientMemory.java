@@ -186,7 +186,7 @@ public final class ClientMemory {
         }
         if (measuredBytes > limitBytes) {
             LOG.warn(
-                    "clients take too much although all were evicted that may be used={} limit={}",
+                    "client memory is over the limit and no client can be evicted used={} limit={}",
                     measuredBytes,
                     limitBytes);
         }

@@ -144,7 +144,7 @@ public final class RespServer implements AutoCloseable {
         try {
             listen();
         } catch (IOException e) {
-            LOG.warn("listening as before reason=\"{}\"", e.getMessage());
+            LOG.warn("cannot apply the new listener settings, keeping the previous ones reason=\"{}\"", e.getMessage());
             throw new IllegalArgumentException(refusal, e);
         }
     }

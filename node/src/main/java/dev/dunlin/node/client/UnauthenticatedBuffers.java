@@ -35,7 +35,7 @@ final class UnauthenticatedBuffers {
             if (oldest.getKey().isUnauthenticated()) {
                 full.about(
                         oldest.getKey().peerAddress(),
-                        "such clients take more than " + limitBytes + " bytes together");
+                        "unauthenticated clients use more than " + limitBytes + " bytes together");
                 oldest.getKey().close();
             }
         }

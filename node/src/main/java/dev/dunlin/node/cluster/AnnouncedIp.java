@@ -83,7 +83,7 @@ public final class AnnouncedIp {
                 }
                 if (tries % TRIES_PER_LOG_LINE == 0) {
                     LOG.warn(
-                            "cluster-announce-ip has no address yet, trying on name={}", announced);
+                            "cluster-announce-ip has no address yet, retrying the DNS lookup name={}", announced);
                 }
             }
             sleep(announced);
@@ -95,7 +95,7 @@ public final class AnnouncedIp {
             pause.forMs(RETRY_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("stopped while looking up " + announced, e);
+            throw new IOException("interrupted during the DNS lookup of " + announced, e);
         }
     }
 

@@ -95,7 +95,7 @@ public final class HandOver {
             return new Step.Done();
         }
         if (steadyMs >= deadlineMs) {
-            return giveUp("the time for the shutdown is up");
+            return giveUp("the shutdown timeout has expired");
         }
         if (state == State.ASKED && steadyMs >= limitMs) {
             search(steadyMs);

@@ -113,7 +113,7 @@ public record CommandLine(int nodes, Settings settings) {
                 return (int) ConfigNumbers.integer(word, 1, NODES_MAX);
             } catch (IllegalArgumentException e) {
                 throw new ConfigException(
-                        "--nodes takes how many nodes this process hosts, 1 to " + NODES_MAX);
+                        "--nodes takes the number of nodes in this process, 1 to " + NODES_MAX);
             }
         }
     }

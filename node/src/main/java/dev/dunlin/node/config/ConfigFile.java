@@ -55,7 +55,7 @@ final class ConfigFile {
 
     private void load(String content, String source, int depth) throws ConfigException {
         if (depth > INCLUDE_DEPTH_MAX) {
-            throw ConfigException.general("files include each other too deeply");
+            throw ConfigException.general("include directives are nested too deeply");
         }
         String[] lines = content.split("\n", -1);
         for (int i = 0; i < lines.length; i++) {

@@ -176,7 +176,7 @@ public final class HttpPort implements AutoCloseable {
 
     private Answer failure(Throwable cause) {
         if (!failed.getAndSet(true)) {
-            LOG.error("http page failed; further failures are not logged", cause);
+            LOG.error("HTTP request failed; further failures are not logged", cause);
         }
         return new Answer(HttpResponseStatus.INTERNAL_SERVER_ERROR, "see the log of the node");
     }

@@ -59,9 +59,9 @@ public final class Duties {
     private static void failed(Duty duty, Throwable cause) {
         duty.failures++;
         if (duty.failures == 1) {
-            LOG.error("periodic work failed duty={}", duty.name, cause);
+            LOG.error("periodic task failed duty={}", duty.name, cause);
         } else if (duty.failures == FAILURES_MAX) {
-            throw Invariant.broken("the node can no longer do a duty: " + duty.name, cause);
+            throw Invariant.broken("a periodic task keeps failing: " + duty.name, cause);
         }
     }
 }

@@ -97,7 +97,7 @@ public final class NodeLoop {
         }
         if (!broken) {
             broken = true;
-            LOG.error("node ends: a broken invariant", cause);
+            LOG.error("node stops because of an internal error (broken invariant)", cause);
             onBroken.run();
         }
         return true;
@@ -184,7 +184,7 @@ public final class NodeLoop {
                     } catch (Throwable e) {
                         // The event loop would not run a task again that has thrown.
                         if (!endsNode(e)) {
-                            LOG.error("periodic work failed", e);
+                            LOG.error("periodic task failed", e);
                         }
                     } finally {
                         tasks--;
@@ -253,7 +253,7 @@ public final class NodeLoop {
         try {
             step.run();
         } catch (RuntimeException | Error e) {
-            LOG.error("a step has failed", e);
+            LOG.error("an event loop step failed", e);
         }
     }
 

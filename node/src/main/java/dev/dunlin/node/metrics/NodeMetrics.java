@@ -74,7 +74,7 @@ final class NodeMetrics {
         page.gauge("redis_uptime_in_seconds", (server.unixMs() - server.startMs()) / 1000, "Time since the node was started.");
         page.gauge("redis_cluster_enabled", server.cluster(), "Whether the node runs in cluster mode.");
         page.counter("dunlin_loop_busy_seconds_total", node.stats().loop().busyUs() / 1e6,
-                "Time in which the node's thread ran or waited for a core. At a rate of 1 the node can do no more.");
+                "Time in which the node's thread ran or waited for a CPU. At a rate of 1 the node is saturated.");
         node.certificates().stream().mapToLong(each -> each.getNotAfter().toInstant().getEpochSecond()).min().ifPresent(first ->
                 page.gauge("dunlin_certificate_expiry_timestamp_seconds", first, "When the first of the node's own certificates expires."));
     }
@@ -122,10 +122,10 @@ final class NodeMetrics {
         List<InfoFacts.Keys> databases = inUse.isEmpty() ? List.of(new InfoFacts.Keys(0, 0, 0, 0)) : inUse;
         page.gauges("redis_db_keys", by("db", databases, NodeMetrics::database, InfoFacts.Keys::keys), "Keys in each database.");
         page.gauges("redis_db_keys_expiring", by("db", databases, NodeMetrics::database, InfoFacts.Keys::expiring),
-                "Keys that have a time to live.");
+                "Keys that have a TTL.");
         page.counter("redis_keyspace_hits_total", stats.hits(), "Reads that found their key.");
         page.counter("redis_keyspace_misses_total", stats.misses(), "Reads that did not find their key.");
-        page.counter("redis_expired_keys_total", stats.expiredKeys(), "Keys that were deleted because their time was over.");
+        page.counter("redis_expired_keys_total", stats.expiredKeys(), "Keys that were deleted because they expired.");
         page.counter("redis_evicted_keys_total", stats.eviction().keys(), "Keys that were deleted to stay below maxmemory.");
     }
 
@@ -182,13 +182,13 @@ final class NodeMetrics {
     private static void cluster(Metrics page, ClusterView view, InfoFacts.Membership membership) {
         page.gauge("redis_cluster_state", view.health().ok(), "Whether the cluster's state is ok, as this node sees it.");
         page.gauge("redis_cluster_slots_assigned", view.health().slotsAssigned(), "Slots that have an owner.");
-        page.gauge("redis_cluster_slots_ok", view.health().slotsOk(), "Slots whose owner is well.");
+        page.gauge("redis_cluster_slots_ok", view.health().slotsOk(), "Slots whose owner is healthy.");
         page.gauge("redis_cluster_slots_pfail", view.health().slotsPfail(), "Slots whose owner this node suspects.");
         page.gauge("redis_cluster_slots_fail", view.health().slotsFail(), "Slots whose owner has failed.");
         page.gauge("redis_cluster_known_nodes", view.nodes().size(), "Nodes of the cluster.");
         page.gauge("redis_cluster_size", view.health().size(), "Primaries that have slots.");
         page.gauge("redis_cluster_current_epoch", view.currentEpoch(),
-                "The cluster's epoch, which rises with elections and moves of slots.");
+                "The cluster's epoch, which rises with elections and slot migrations.");
         page.gauge("dunlin_cluster_owned_slots", view.me().slots().count(), "Slots of this node.");
         page.gauge("dunlin_cluster_open_slots", view.migrating().size() + view.importing().size(),
                 "Slots that this node has marked as migrating or importing.");

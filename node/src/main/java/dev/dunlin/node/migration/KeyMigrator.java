@@ -222,7 +222,7 @@ public final class KeyMigrator implements Migrator {
             try {
                 payload = KeyBatch.of(commands, loop, keys::fill).payload();
             } catch (OutOfMemoryError e) {
-                LOG.warn("keys not sent reason=\"{}\"", e.getMessage());
+                LOG.warn("MIGRATE has no memory to send the keys reason=\"{}\"", e.getMessage());
                 context.close();
                 return;
             }

@@ -82,7 +82,7 @@ final class TlsContexts {
 
     private String whyJdk() {
         if (!options.suites().containsAll(CipherRules.SUITES_13)) {
-            return "BoringSSL cannot narrow tls-ciphersuites";
+            return "BoringSSL cannot restrict tls-ciphersuites";
         }
         if (certificates().stream()
                 .anyMatch(own -> own.getPublicKey().getAlgorithm().startsWith("Ed"))) {

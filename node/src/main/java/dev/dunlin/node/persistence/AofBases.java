@@ -140,7 +140,7 @@ public final class AofBases {
                         case SnapshotJob.Outcome.Failed(String reason) ->
                                 onEnd.accept(new Result.Failed(reason));
                         case SnapshotJob.Outcome.Cancelled _ ->
-                                onEnd.accept(new Result.Failed("called off"));
+                                onEnd.accept(new Result.Failed("cancelled"));
                     }
                 });
     }

@@ -227,7 +227,7 @@ final class AofLoad {
             long offset = startsWithMagic(channel) ? readBase(file, channel, all) : 0;
             long bytes = last && cutsOff ? withoutZeros(channel, offset, all) : all;
             if (bytes < all) {
-                LOG.warn("AOF {} ends in zeros, which are cut off bytes={}", path, all - bytes);
+                LOG.warn("AOF {} ends in zero bytes, truncating them bytes={}", path, all - bytes);
                 files.truncate(file, bytes);
             }
             channel.position(offset);

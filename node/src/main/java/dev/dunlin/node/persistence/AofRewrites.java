@@ -159,7 +159,7 @@ final class AofRewrites {
             log.startIncrement(problem -> {
                 if (problem != null) {
                     rewrite.diskProblem = problem;
-                    cancel(rewrite, "no new increment: " + problem);
+                    cancel(rewrite, "cannot open a new incremental file: " + problem);
                 }
             });
             begin(rewrite);
@@ -190,7 +190,7 @@ final class AofRewrites {
 
     private void cancel(Running rewrite, String reason) {
         if (rewrite == running && !rewrite.cancelled) {
-            LOG.warn("append-only file rewrite given up reason=\"{}\"", reason);
+            LOG.warn("append-only file rewrite cancelled reason=\"{}\"", reason);
             rewrite.cancelled = true;
             if (rewrite.job != null) {
                 rewrite.job.cancel();
@@ -203,7 +203,7 @@ final class AofRewrites {
         scheduled = false;
         Running rewrite = running;
         if (rewrite != null) {
-            cancel(rewrite, "the file is not written any more");
+            cancel(rewrite, "the append-only file is being closed");
         }
     }
 
@@ -224,7 +224,7 @@ final class AofRewrites {
                             });
             case AofBases.Result.Made _ -> {
                 bases.discard(result);
-                failed(rewrite, "called off");
+                failed(rewrite, "cancelled");
             }
             case AofBases.Result.Failed(String reason) -> failed(rewrite, reason);
         }

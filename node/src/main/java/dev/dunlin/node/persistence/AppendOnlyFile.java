@@ -299,7 +299,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
             } catch (IOException e) {
                 String reason = String.valueOf(e.getMessage());
                 loop.offer(() -> {
-                    LOG.error("append-only file cannot be begun reason=\"{}\"", reason);
+                    LOG.error("cannot create the append-only file reason=\"{}\"", reason);
                     if (state == State.OPENING) {
                         want(loop.steadyMs() + RETRY_MS);
                     }
@@ -327,7 +327,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
                 () -> {
                     if (log == begun) {
                         state = State.ON;
-                        LOG.info("append-only file on");
+                        LOG.info("append-only file enabled");
                     }
                 });
     }

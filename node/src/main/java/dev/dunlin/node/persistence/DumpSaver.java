@@ -193,19 +193,19 @@ public final class DumpSaver implements Persistence {
         try {
             if (save) {
                 if (!snapshots.mayOpen(Snapshots.Use.SAVE)) {
-                    LOG.warn("not saved: another snapshot is being made");
+                    LOG.warn("DB not saved: another snapshot is in progress");
                     return Reload.NOT_SAVED;
                 }
                 DataSetReload.write(openSnapshot(), target());
                 saved(changes.getAsLong());
             }
         } catch (IOException e) {
-            LOG.warn("not saved reason=\"{}\"", e.toString());
+            LOG.warn("DB not saved reason=\"{}\"", e.toString());
             return Reload.NOT_SAVED;
         }
         String problem = reload.load(dumpFile(settings), flush, merge);
         if (problem != null) {
-            LOG.warn("not loaded reason=\"{}\"", problem);
+            LOG.warn("DB not loaded reason=\"{}\"", problem);
             return Reload.NOT_LOADED;
         }
         LOG.warn("DB reloaded by DEBUG RELOAD");
@@ -362,7 +362,7 @@ public final class DumpSaver implements Persistence {
         boolean lackedMemory =
                 outcome instanceof SnapshotJob.Outcome.Failed && ending.snapshot.lackedMemory();
         if (tries.again(lackedMemory)) {
-            LOG.warn("Background saving begins again reason=\"no memory\"");
+            LOG.warn("Background saving is retried reason=\"no memory\"");
             makeRoom.run();
             waiting.addAll(ending.ends);
             want(ending.counts);
@@ -382,7 +382,7 @@ public final class DumpSaver implements Persistence {
                 LOG.warn("Background saving error reason=\"{}\"", reason);
             }
             // It was cancelled on purpose, so the last status stays.
-            case SnapshotJob.Outcome.Cancelled _ -> LOG.info("Background saving called off");
+            case SnapshotJob.Outcome.Cancelled _ -> LOG.info("Background saving cancelled");
         }
         ending.ends.forEach(end -> end.accept(outcome instanceof SnapshotJob.Outcome.Done));
         snapshots.sweep();

@@ -31,11 +31,11 @@ final class UnloadedDump {
             Files.deleteIfExists(kept);
             Files.createLink(kept, dump);
             LOG.warn(
-                    "the append-only file has no keys, but the dump that it stands for has: kept"
+                    "the append-only file is empty but the dump file is not; dump kept"
                             + " file={}",
                     kept);
         } catch (IOException | UnsupportedOperationException e) {
-            LOG.warn("the dump that was not loaded is not kept reason=\"{}\"", e.toString());
+            LOG.warn("cannot keep a copy of the dump file that was not loaded reason=\"{}\"", e.toString());
         }
     }
 

@@ -72,9 +72,9 @@ public final class Daemon {
             }
         }
         System.err.println(
-                "The daemon has ended with status "
+                "The daemon exited with status "
                         + daemon.waitFor()
-                        + "; --daemonize no shows all that it prints.");
+                        + "; --daemonize no shows its output.");
         return 1;
     }
 

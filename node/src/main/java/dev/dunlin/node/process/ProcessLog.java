@@ -122,7 +122,7 @@ public final class ProcessLog extends AppenderBase<ILoggingEvent> {
                             NAME,
                             loggers.getLogger(Syslog.class),
                             Level.WARN,
-                            "syslog does not take lines; see that it runs and listens on syslog-socket",
+                            "syslog does not accept log lines; check that it is running and listens on syslog-socket",
                             null,
                             null));
         }

@@ -45,7 +45,7 @@ public final class Signals {
             signalType.getMethod("handle", signalType, handlerType).invoke(null, signal, handler);
         } catch (ReflectiveOperationException e) {
             LOG.warn(
-                    "SIG{} will end the process without saving; run Java with jdk.unsupported and without -Xrs",
+                    "SIG{} will terminate the process without saving; run Java with jdk.unsupported and without -Xrs",
                     name,
                     e);
         }

@@ -25,10 +25,10 @@ public final class Supervisor {
         String wanted = settings.get(ProcessDirectives.SUPERVISED);
         if (wanted.equals("upstart")) {
             LOG.warn(
-                    "Upstart is not told when the node is ready; remove 'expect stop' from its job");
+                    "Upstart is not notified when the node is ready; remove 'expect stop' from its job");
         } else if (wanted.equals("systemd") && !listens) {
             LOG.warn(
-                    "systemd supervision was asked for, but NOTIFY_SOCKET is not set; give the unit Type=notify");
+                    "systemd supervision was requested, but NOTIFY_SOCKET is not set; give the unit Type=notify");
         }
     }
 

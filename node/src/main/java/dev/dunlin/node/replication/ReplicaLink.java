@@ -490,7 +490,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
 
     @Override
     public void onStart(long totalBytes) {
-        LOG.info("receiving data set bytes={}", totalBytes);
+        LOG.info("receiving the data set from the primary bytes={}", totalBytes);
     }
 
     @Override

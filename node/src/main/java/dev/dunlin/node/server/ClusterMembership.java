@@ -124,7 +124,7 @@ final class ClusterMembership implements AutoCloseable {
                     }
                 });
             } catch (IOException e) {
-                LOG.error("still announcing the address before reason=\"{}\"", e.getMessage());
+                LOG.error("cannot announce the new address, keeping the previous one reason=\"{}\"", e.getMessage());
             }
         });
     }

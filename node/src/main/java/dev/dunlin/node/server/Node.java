@@ -238,7 +238,7 @@ public final class Node implements AutoCloseable {
         String problem =
                 requireNonNull(written.get())
                         .completeOnTimeout(
-                                "not written in time", LAST_WRITE_SECONDS, TimeUnit.SECONDS)
+                                "the last write timed out", LAST_WRITE_SECONDS, TimeUnit.SECONDS)
                         .join();
         if (!problem.isEmpty()) {
             LOG.error("append-only file is not complete reason=\"{}\"", problem);

@@ -31,7 +31,7 @@ final class NodeDuties {
                 .add("the append-only file", parts.appendOnly::tick)
                 .add("reports to the cluster", parts.clusterOrders::report)
                 .add("moves of keys", parts.migrator::tick)
-                .add("moves of slots", parts.slotMigrator::checkProgress)
+                .add("slot migrations", parts.slotMigrator::checkProgress)
                 .add("shutdown", () -> parts.shutdown.check(parts.loop.steadyMs()))
                 .add("held commands", parts::retryHeld)
                 .add("blocked clients", () -> parts.runner.checkBlocked(parts.loop.unixMs()))

@@ -210,7 +210,7 @@ final class NodeShutdown implements Shutdown {
             end.run();
         } else {
             LOG.error(
-                    "ending without saving: a script has written and did not finish within shutdown-timeout");
+                    "exiting without saving: a script has written and did not finish within shutdown-timeout");
             fail.run();
         }
     }
@@ -309,7 +309,7 @@ final class NodeShutdown implements Shutdown {
             return true;
         }
         if (behind > 0) {
-            LOG.warn("ending with replicas behind count={}", behind);
+            LOG.warn("shutting down with lagging replicas count={}", behind);
         }
         return false;
     }

@@ -335,7 +335,7 @@ final class ReplicatedDataSet implements ReplicationHost {
             try {
                 Files.move(rdb, dump, StandardCopyOption.ATOMIC_MOVE);
             } catch (IOException e) {
-                LOG.warn("what was received is not kept file={} reason=\"{}\"", dump, e.toString());
+                LOG.warn("cannot keep the RDB file received from the primary file={} reason=\"{}\"", dump, e.toString());
             }
         };
     }

@@ -144,7 +144,7 @@ final class SecretFiles {
             try {
                 use.take(text);
                 problem = "";
-                LOG.info("file read again file={}", path);
+                LOG.info("secret file reloaded file={}", path);
             } catch (IOException e) {
                 failed(String.valueOf(e.getMessage()));
             }
@@ -154,7 +154,7 @@ final class SecretFiles {
             if (!problem.equals(reason)) {
                 problem = reason;
                 LOG.warn(
-                        "file not usable, its last content still holds file={} reason=\"{}\"",
+                        "cannot reload a secret file, keeping its previous content file={} reason=\"{}\"",
                         path,
                         reason);
             }

@@ -40,11 +40,11 @@ public final class CheckAof {
 
             Checks an append-only file: a manifest with all files it names, or a single file.
 
-              --fix                         cuts a broken end off the last file, after asking
-              --truncate-to-timestamp TIME  cuts off what was written after this Unix time in seconds;
+              --fix                         truncates the last file at the first error, after confirmation
+              --truncate-to-timestamp TIME  removes what was written after this Unix time in seconds;
                                             needs a file that was written with aof-timestamp-enabled
 
-            Exit status: 0 when the file can be loaded, otherwise 1. Make a copy before you cut anything off.
+            Exit status: 0 when the file can be loaded, otherwise 1. Make a copy before you truncate.
             """;
 
     /// Ends the tool; its message is printed.

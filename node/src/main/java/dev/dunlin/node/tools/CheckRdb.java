@@ -34,8 +34,8 @@ public final class CheckRdb {
             """
             Usage: dunlin-node check-rdb <file.rdb>
 
-            Checks a dump file, as SAVE and BGSAVE of a node or of Redis make it, from its first byte to its
-            checksum. Prints what it finds, and on which offset; the file is never changed.
+            Checks a dump file, written by SAVE or BGSAVE of Dunlin or Redis, from its first byte to its
+            checksum. Prints what it finds, and at which offset; the file is never changed.
 
             Exit status: 0 when the file can be loaded, 1 when it cannot.
 
@@ -144,7 +144,7 @@ public final class CheckRdb {
             case RdbRecord.ModuleAux(String module) ->
                     say(
                             reader.offset(),
-                            "MODULE AUX for: " + module + ", which no node here can hold");
+                            "MODULE AUX for: " + module + ", which Dunlin does not support");
             case RdbRecord.Entry entry -> {
                 note(entry);
                 if (entry.value() instanceof RdbValue.Opaque(String module) && moduleKeys++ == 0) {
@@ -156,7 +156,7 @@ public final class CheckRdb {
                 if (skipped > 0) {
                     say(
                             reader.offset(),
-                            skipped + " keys have no elements, which stand for no key");
+                            skipped + " keys are empty collections, which are skipped when loading");
                 }
             }
         }

@@ -141,7 +141,7 @@ public final class MemoryLimit {
         configure();
         if (limitBytes != before && isOver()) {
             LOG.warn(
-                    "maxmemory is below what is in use maxmemory={} used={}",
+                    "maxmemory is below the current memory usage maxmemory={} used={}",
                     limitBytes,
                     usedBytes());
         }

@@ -55,7 +55,7 @@ public final class CompilerThreads {
         } catch (IOException | LinkageError refused) {
             LOG.warn("Compiler threads keep their priority, so clients may wait for them", refused);
         }
-        LOG.debug("compiler threads give way threads={} niceness={}", changed, NICENESS);
+        LOG.debug("compiler thread priority lowered threads={} niceness={}", changed, NICENESS);
     }
 
     /// Keeps the compilers' turns short while they are busy, if the process has only one core. Returns after some seconds, or when `stopped`.

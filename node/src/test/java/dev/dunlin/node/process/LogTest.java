@@ -41,7 +41,7 @@ class LogTest {
             Files.delete(log);
             node.log("NOTICE", "fifth line");
             assertThat(node.output())
-                    .containsOnlyOnce("The log goes here")
+                    .containsOnlyOnce("Logging to the console")
                     .contains("third line", "fourth line");
             assertThat(log).content().contains("fifth line");
         }
@@ -129,7 +129,7 @@ class LogTest {
 
             syslog.reading(false);
             node.ask("EVAL", "for i = 1, 3000 do redis.log(redis.LOG_NOTICE, i) end", "0");
-            assertThat(node.output()).containsOnlyOnce("syslog does not take lines");
+            assertThat(node.output()).containsOnlyOnce("syslog does not accept log lines");
             syslog.reading(true);
             TestNodes.await(
                     "syslog is told",

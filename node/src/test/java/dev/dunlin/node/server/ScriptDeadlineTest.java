@@ -211,7 +211,7 @@ class ScriptDeadlineTest {
                     "0");
             client.call("EVAL", "redis.call('SET', 'b', 1)", "0");
             client.send("EXEC\r\n");
-            TestNodes.await("it runs", 60, () -> node.log().contains("script takes long"));
+            TestNodes.await("it runs", 60, () -> node.log().contains("slow script detected"));
 
             node.terminate();
 
@@ -278,7 +278,7 @@ class ScriptDeadlineTest {
             node.terminate();
 
             TestNodes.await("it has ended", 60, node::hasEnded);
-            assertThat(node.log()).contains("the loop has stalled");
+            assertThat(node.log()).contains("the event loop has stalled");
         }
     }
 

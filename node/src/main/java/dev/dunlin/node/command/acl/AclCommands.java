@@ -194,7 +194,7 @@ public final class AclCommands {
         try {
             ctx.access().sources().save();
         } catch (IOException e) {
-            LOG.warn("users not saved reason=\"{}\"", e.toString());
+            LOG.warn("cannot save the ACL file reason=\"{}\"", e.toString());
             throw new CommandException(NOT_SAVED);
         }
         reply.ok();

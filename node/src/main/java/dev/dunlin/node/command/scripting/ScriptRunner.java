@@ -160,7 +160,7 @@ final class ScriptRunner {
                 ctx.busyScript().ended();
                 ctx.services().othersServed();
                 LOG.warn(
-                        "long script has ended name={} ms={}",
+                        "slow script finished name={} ms={}",
                         run.name,
                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - run.startedNs));
             }
@@ -238,7 +238,7 @@ final class ScriptRunner {
 
     private void serveOthers(ScriptRun run, long nowNs) {
         if (!ctx.busyScript().isRunning()) {
-            LOG.warn("script takes long name={}", run.name);
+            LOG.warn("slow script detected name={}", run.name);
             servedNs = nowNs - SERVICE_NS;
         }
         ctx.busyScript()

@@ -71,7 +71,7 @@ public final class AofFiles {
             adoptSingleFile();
         } else if (disk.exists(home.resolve(prefix))) {
             LOG.warn(
-                    "not loaded, as there is a newer append-only file file={}",
+                    "old append-only file not loaded, because there is a newer one file={}",
                     home.resolve(prefix));
         }
         for (AofFile file : manifest.toLoad()) {
@@ -88,13 +88,12 @@ public final class AofFiles {
                     directory
                             + " has files of an append-only file, but not "
                             + prefix
-                            + ".manifest, which says how they belong together, so they are left as"
-                            + " they are. You can: 1) Restore that file from your backup. 2) Move the"
+                            + ".manifest, which lists them. The files are left unchanged. You can: 1) Restore that file from your backup. 2) Move the"
                             + " directory away, to start without these files.");
         }
         if (!found.toLoad().isEmpty()) {
             LOG.warn(
-                    "append-only file without its manifest, put together by the names of its files"
+                    "append-only file has no manifest, rebuilding it from the file names"
                             + " directory={} files={}",
                     directory,
                     found.toLoad().stream().map(AofFile::name).toList());
@@ -161,7 +160,7 @@ public final class AofFiles {
         disk.copy(dump, copy);
         disk.rename(copy, path(base));
         store(manifest.withBase(base, 0));
-        LOG.info("append-only file begun with the dump file={}", dump);
+        LOG.info("append-only file created from the dump file={}", dump);
     }
 
     /// {@return size of a file in bytes}

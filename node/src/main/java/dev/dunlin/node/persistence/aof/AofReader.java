@@ -304,7 +304,7 @@ public final class AofReader {
         int digits = 0;
         for (int i = at + 1; ; i++) {
             if (i - at > NUMBER_LINE_BYTES_MAX) {
-                throw damaged(at, of + " without a sensible number");
+                throw damaged(at, of + " without a valid number");
             }
             if (i >= mine.writerIndex()) {
                 return INCOMPLETE;
@@ -316,7 +316,7 @@ public final class AofReader {
                 continue;
             }
             if (b != '\r' || digits == 0) {
-                throw damaged(at, of + " without a sensible number");
+                throw damaged(at, of + " without a valid number");
             }
             if (i + 1 >= mine.writerIndex()) {
                 return INCOMPLETE;

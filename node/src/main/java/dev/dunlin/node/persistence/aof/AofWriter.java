@@ -344,7 +344,7 @@ final class AofWriter implements AutoCloseable {
                 work.job().run(files, appender);
             } catch (IOException e) {
                 problem = reason(e);
-                LOG.warn("append-only file not changed reason=\"{}\"", problem);
+                LOG.warn("append-only file operation failed reason=\"{}\"", problem);
             }
         }
         tell(false);

@@ -214,7 +214,7 @@ public final class RdbReader implements AutoCloseable {
                             + VERSION_VALKEY);
         }
         if (!magic.startsWith("REDIS")) {
-            throw input.corrupt("not an RDB file: it starts with other bytes than REDIS");
+            throw input.corrupt("not an RDB file: it does not start with REDIS");
         }
         int number = 0;
         for (char c : magic.substring("REDIS".length()).toCharArray()) {

@@ -176,7 +176,7 @@ public sealed interface RdbValue
                 this.firstMs = 1;
                 this.packed = ListpackElements.of(decoder.readBlob(), decoder);
                 if (packed.count() % 3 != 0) {
-                    throw decoder.corrupt("elements where fields, values and times are expected");
+                    throw decoder.corrupt("elements where fields, values and TTLs are expected");
                 }
                 this.count = packed.count() / 3;
                 if (DuplicateFields.isWorthLooking(packed, count) && hasDuplicates(packed)) {
@@ -236,7 +236,7 @@ public sealed interface RdbValue
 
         private void setTime(long after) throws RdbFormatException {
             if (after < 0 || after > Long.MAX_VALUE - firstMs) {
-                throw decoder.corrupt("a field that expires at no time that there is");
+                throw decoder.corrupt("a field with an invalid expiry time");
             }
             timeMs = after == 0 ? 0 : Math.max(1, firstMs + after - 1);
         }

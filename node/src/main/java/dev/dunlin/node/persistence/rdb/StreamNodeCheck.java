@@ -63,7 +63,7 @@ final class StreamNodeCheck {
             }
         }
         if (liveFound != live || deletedFound != deleted || live + deleted == 0) {
-            throw decoder.corrupt("stream: a node whose entries are not as many as it says");
+            throw decoder.corrupt("stream: a node with a wrong entry count");
         }
         return live;
     }
@@ -78,7 +78,7 @@ final class StreamNodeCheck {
     private void skip(ListpackElements elements, long count) throws RdbFormatException {
         for (long i = 0; i < count; i++) {
             if (!elements.next()) {
-                throw decoder.corrupt("stream: a node that ends in the midst of an entry");
+                throw decoder.corrupt("stream: a node that ends in the middle of an entry");
             }
         }
     }

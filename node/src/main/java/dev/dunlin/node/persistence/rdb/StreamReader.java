@@ -139,7 +139,7 @@ final class StreamReader {
             throw decoder.corrupt("stream: a node twice");
         }
         if (hasNode && !isBefore(lastNodeMs, lastNodeSeq, ms, seq)) {
-            throw decoder.corrupt("stream: a node that does not come behind the one before");
+            throw decoder.corrupt("stream: nodes out of order");
         }
         hasNode = true;
         lastNodeMs = ms;

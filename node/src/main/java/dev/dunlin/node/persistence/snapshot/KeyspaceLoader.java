@@ -130,7 +130,7 @@ public final class KeyspaceLoader {
             }
             String problem = apply(step);
             if (duplicate) {
-                return "a key, or an element of it, comes twice";
+                return "a duplicate key, or a duplicate element in a key";
             }
             if (problem != null) {
                 return problem;
@@ -163,7 +163,7 @@ public final class KeyspaceLoader {
                 if (duplicates == Duplicates.REPLACE) {
                     keyspace.libraries().put(source);
                 } else if (!keyspace.libraries().add(source)) {
-                    return "a function library comes twice";
+                    return "a duplicate function library";
                 }
             }
             case LoadStep.SizeHint(int db, long expected, long _) ->

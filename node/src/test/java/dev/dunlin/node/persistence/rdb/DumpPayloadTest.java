@@ -205,7 +205,7 @@ class DumpPayloadTest {
                 "13 02 10ID NODE 10ID NODE                                              | a node twice",
                 "13 01 10ID NODE 02                                                     | 2 entries stated, 1 in its nodes",
                 "13 01 10ID 0a 0a0000000100816102ff                                     | without a number",
-                "13 01 10ID 1d 1d0000000a00 0201 0001 0101 816102 0001 0201 0001 0001 817602 0401 ff | not as many as it says",
+                "13 01 10ID 1d 1d0000000a00 0201 0001 0101 816102 0001 0201 0001 0001 817602 0401 ff | wrong entry count",
                 "13 01 10ID 1d 1d0000000a00 0101 0001 0101 816102 0001 0201 0001 0001 817602 0501 ff | a wrong size",
                 "13 01 10ID 1d 1d0000000a00 0101 0001 0101 816102 0101 0201 0001 0001 817602 0401 ff | a master entry without end",
                 "13 01 10ID 1d 1d0000000a00 0101 0001 7f01 816102 0001 0201 0001 0001 817602 0401 ff | a node with 127 fields",

@@ -62,7 +62,7 @@ class RdbReaderTest {
         "REDIS-001, RDB version ?001 cannot be read",
         "REDIS00x1, RDB version 00?1 cannot be read",
         "VALKEY081, RDB version 081 of Valkey cannot be read",
-        "*2..$4..x, it starts with other bytes than REDIS",
+        "*2..$4..x, it does not start with REDIS",
         "REDIS, 9 bytes announced",
     })
     void givenAnotherHead_whenRead_thenTheReasonIsNamed(String head, String reason) {
@@ -233,9 +233,9 @@ class RdbReaderTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "17 0168 13 13000000 0400 816602 816102 c3e802 816702 ff | fields, values and times",
+                "17 0168 13 13000000 0400 816602 816102 c3e802 816702 ff | fields, values and TTLs",
                 "17 0168 18 18000000 0600 816602 816102 c3e802 816602 816202 0001 ff | a field twice",
-                "17 0168 10 10000000 0300 816602 816102 816302 ff | expires at no time"
+                "17 0168 10 10000000 0300 816602 816102 816302 ff | invalid expiry time"
             })
     void givenFieldsThatExpire_whenTheyMakeNoSense_thenTheReasonIsNamed(
             String record, String reason) {
