@@ -205,8 +205,8 @@ final class BusLoop {
         }
     }
 
-    /// Filters out events about links that the engine has already given up; such an event can still
-    /// have been queued.
+    /// Filters out events about links that the engine has already abandoned; such an event can
+    /// still have been queued.
     private boolean isCurrent(Event event) {
         return switch (event) {
             case Event.ConnectFailed failed -> links.remove(failed.link()) != null;
@@ -271,8 +271,8 @@ final class BusLoop {
         }
     }
 
-    /// Stops at once and for good: after a vote that may not be on disk, or a broken invariant,
-    /// silence is the only safe course.
+    /// Stops at once and permanently: after a vote that may not be on disk, or a broken invariant,
+    /// the only safe action is to stop sending.
     private void fail(Throwable cause) {
         LOG.error("cluster bus stopped", cause);
         failure = cause;

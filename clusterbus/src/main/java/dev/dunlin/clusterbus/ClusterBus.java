@@ -69,7 +69,7 @@ public final class ClusterBus implements AutoCloseable {
             CommandResult.error(
                     "The cluster bus did not answer in time, the command may still take effect");
 
-    /// The most published bytes that can be on their way to the bus loop. Beyond that messages are
+    /// The most published bytes that can be queued for the bus loop. Beyond that messages are
     /// dropped, as on a link that is full.
     private static final long PUBLISH_BYTES_IN_FLIGHT_MAX =
             Math.min(65L * 1024 * 1024, Runtime.getRuntime().maxMemory() / 4);
@@ -219,8 +219,8 @@ public final class ClusterBus implements AutoCloseable {
         return stats;
     }
 
-    /// {@return how many published messages were dropped because too many were on their way to the
-    /// bus loop}
+    /// {@return how many published messages were dropped because too many were queued for the bus
+    /// loop}
     public long publishesDropped() {
         return publishesDropped.get();
     }
@@ -256,8 +256,8 @@ public final class ClusterBus implements AutoCloseable {
     /// Sends a message to subscribers on other nodes: on all of them or, when `sharded`, on those
     /// of this shard.
     ///
-    /// {@return whether it is on its way; a message is dropped when it is too long or too much is
-    /// under way already}
+    /// {@return whether it was queued; a message is dropped when it is too long or too much is
+    /// queued already}
     public boolean publish(boolean sharded, PublishBody body) {
         long bytes =
                 (long) PUBLISH_OVERHEAD_BYTES + body.channel().length() + body.payload().length();
@@ -287,7 +287,7 @@ public final class ClusterBus implements AutoCloseable {
         }
     }
 
-    /// Answers [ClusterHost#pauseWrites]: the replication offset stands still at `offset`.
+    /// Answers [ClusterHost#pauseWrites]: the replication offset stays at `offset`.
     public void writesPaused(long offset) {
         submit(() -> bus.feed(new Event.WritesPaused(offset, clock.nowMs())));
     }
@@ -313,7 +313,7 @@ public final class ClusterBus implements AutoCloseable {
         submit(() -> network.bindSource(address));
     }
 
-    /// Changes `cluster-link-sendbuf-limit`; 0 stands for our default.
+    /// Changes `cluster-link-sendbuf-limit`; 0 selects Dunlin's default.
     public void linkSendBufferBytes(long bytes) {
         submit(() -> network.limits(LinkLimits.defaults().withSendBufferBytes(bytes)));
     }

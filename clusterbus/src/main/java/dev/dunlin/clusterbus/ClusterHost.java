@@ -64,7 +64,7 @@ public interface ClusterHost {
     /// Deliver a message from another node to the local subscribers.
     void deliver(boolean sharded, PublishBody body);
 
-    /// The bus has stopped for good: nodes.conf cannot be written, or a bug was found. The node
+    /// The bus has stopped permanently: nodes.conf cannot be written, or a bug was found. The node
     /// must stop serving.
     void busFailed(Throwable cause);
 }

@@ -34,7 +34,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) throws InterruptedException {
-        // Programs read what this one writes, and some languages have digits of their own.
+        // Other programs parse this program's output, and some locales do not use ASCII digits.
         Locale.setDefault(Locale.ROOT);
         // Do not cache failed name lookups, so that a host name is found as soon as it exists.
         Security.setProperty("networkaddress.cache.negative.ttl", "0");

@@ -104,7 +104,7 @@ final class NodeProcess {
         return node;
     }
 
-    /// Keeps a node and the process in step. On the node's loop.
+    /// Connects a node to the process-wide state. On the node's loop.
     private void follow(Node node, SharedSettings.Member member, boolean wasPrimary) {
         member.catchUp();
         boolean primary = !node.services().replication().isReplica();
@@ -170,7 +170,8 @@ final class NodeProcess {
                 });
     }
 
-    /// Ends the process even if the loop of a node has stalled. That node has not saved, which the status says.
+    /// Ends the process even if the loop of a node has stalled. That node has not saved, which the
+    /// exit status reports.
     private void awaitDrained(List<Node> nodes) {
         nodes.forEach(Node::awaitDrained);
         ended.complete(nodes.stream().allMatch(node -> node.shutDown().isDone()) ? 0 : 1);

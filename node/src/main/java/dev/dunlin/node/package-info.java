@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The program `dunlin-node`: its start and its end. The node itself is put together in `server`, and each of its parts has a package.
+/// The program `dunlin-node`: its startup and shutdown. The node itself is assembled in `server`,
+/// and each of its parts has a package.
 ///
-/// Read [Main] first, which reads the command line; then [NodeProcess], which starts the nodes and ends them in order; then [LogSetup].
+/// Read [Main] first, which reads the command line; then [NodeProcess], which starts the nodes and
+/// stops them in order; then [LogSetup].
 @NullMarked
 package dev.dunlin.node;
 

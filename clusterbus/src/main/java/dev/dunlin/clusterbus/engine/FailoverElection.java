@@ -77,8 +77,8 @@ final class FailoverElection {
     private int attempts;
     private long startMs;
 
-    /// When we decided to request votes. Every vote is given later than this, and its voter stands
-    /// by it for an election timeout, so votes count for that long from here.
+    /// When we decided to request votes. Every vote is given later than this, and its voter is
+    /// bound by it for an election timeout, so votes count for that long from here.
     private long decidedMs;
 
     /// When the request was sent, [#NOT_YET] in the step that sends it.
@@ -405,7 +405,8 @@ final class FailoverElection {
             requestedMs = core.nowMs;
         }
         // Check the time first: votes that waited in a socket while we were frozen no longer count.
-        // Votes that are late because of slow disks do, because their voters still stand by them.
+        // Votes that are late because of slow disks do, because their voters are still bound by
+        // them.
         boolean inTime = core.nowMs - decidedMs <= core.config.electionTimeoutMs();
         if (inTime && votes.size() >= core.table.quorum()) {
             long won = epoch;

@@ -216,8 +216,8 @@ final class FailureDetection {
                 && hasCandidate(node);
     }
 
-    /// {@return whether a replica has told us, since `primary` fell silent, that it has all but the
-    /// last moments of its data}
+    /// {@return whether a replica has told us, since `primary` fell silent, that it has all of its
+    /// data except the most recent writes}
     private boolean hasCandidate(Node primary) {
         if (!primary.isVoter()) {
             return false;

@@ -37,7 +37,7 @@ public final class Renewal<T> {
 
     /// Reads the files again.
     ///
-    /// @return what they hold, if it is new and can be used
+    /// @return the content of the files, if it is new and valid
     public Optional<T> check() {
         try {
             T found = source.load();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Certificates and keys in PEM files, for every part of Dunlin that speaks TLS. It needs no Netty.
 ///
-/// Read first: [dev.dunlin.clusterbus.tls.TlsFiles], [dev.dunlin.clusterbus.tls.TlsMaterial],
-/// [dev.dunlin.clusterbus.tls.Renewal].
+/// Read [TlsFiles] first, which names the files; then [TlsMaterial], their content; then [Renewal],
+/// which detects changed files.
 @NullMarked
 package dev.dunlin.clusterbus.tls;
 

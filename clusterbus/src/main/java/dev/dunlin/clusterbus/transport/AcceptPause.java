@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Waits for a moment when a listening socket could not accept a connection, most likely for want
-/// of file handles.
+/// Waits for a moment when a listening socket could not accept a connection, most likely because
+/// the process is out of file descriptors.
 ///
 /// The connection stays in the kernel's queue, so without the pause the next attempt would fail at
 /// once, and the loop would do nothing else. Netty's own pause writes a log line for each attempt.

@@ -45,7 +45,7 @@ public final class BusCodec {
 
     private BusCodec() {}
 
-    /// What the first bytes of a stream say about the next frame.
+    /// The result of inspecting the first bytes of the next frame.
     public sealed interface Frame {
         /// Too few bytes to tell.
         record Incomplete() implements Frame {}

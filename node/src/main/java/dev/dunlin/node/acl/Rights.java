@@ -38,7 +38,7 @@ public final class Rights {
         payloadFlag = other.payloadFlag;
     }
 
-    /// {@return those of the user `default` if nobody declares it}
+    /// {@return the rights of the user `default` when it is not declared}
     static Rights everything(Catalog catalog) {
         try {
             Rights all =
@@ -148,7 +148,7 @@ public final class Rights {
         return rules;
     }
 
-    /// {@return roughly how much of the Java heap they take}
+    /// {@return roughly how much of the Java heap these rights take}
     long heapBytes() {
         String text = String.join(" ", rules());
         return 512L * selectors.size() + 128L * RuleText.words(text).size() + 2L * text.length();

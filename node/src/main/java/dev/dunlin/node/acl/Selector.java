@@ -24,7 +24,7 @@ public final class Selector {
     private static final String AFTER_ALL =
             "Adding a pattern after the * pattern (or the 'all%1$s' flag) is not valid and does not have any effect. Try 'reset%1$s' to start with an empty list of %2$s";
 
-    /// No longer pattern of channels can be subscribed to.
+    /// A client cannot subscribe to a longer channel pattern.
     private static final int PATTERN_BYTES_MAX = 64 << 10;
 
     private final CommandRules commands;

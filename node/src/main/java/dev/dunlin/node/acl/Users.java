@@ -14,7 +14,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// All users of a node. There is always one named `default`, which a client is until it logs in.
+/// All users of a node. There is always a user named `default`. A client has that user until it
+/// authenticates.
 ///
 /// Thread: owned by the node's loop.
 public final class Users {
@@ -40,7 +41,7 @@ public final class Users {
         put(User.DEFAULT, everything());
     }
 
-    /// Sets who is told of users that have been deleted or have new rights.
+    /// Sets the listener for users that have been deleted or have new rights.
     public void onChange(Consumer<Set<User>> listener) {
         onChange = listener;
     }
@@ -49,7 +50,7 @@ public final class Users {
         return defaultUser;
     }
 
-    /// {@return whether a new client must log in first}
+    /// {@return whether a new client must authenticate first}
     public boolean requiresAuthentication() {
         return defaultUser.rights().needsPassword() || !defaultUser.rights().isEnabled();
     }
@@ -97,7 +98,8 @@ public final class Users {
         return Rights.everything(catalog);
     }
 
-    /// Refuses to let all users grow to so many bytes. They may take half of the node's account, because ACL LOAD and ACL LIST copy them.
+    /// Refuses a total size of all users that is over the limit. Users may take half of the node's
+    /// account, because ACL LOAD and ACL LIST copy them.
     void requireRoom(long bytes) throws RuleException {
         long moreBytes = bytes - heap.bytes();
         if (moreBytes > 0 && (!heap.hasRoom(moreBytes) || bytes > HeapBudget.keptBytesMax() / 2)) {

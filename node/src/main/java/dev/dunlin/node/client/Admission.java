@@ -42,7 +42,8 @@ final class Admission {
             above things in order for the server to start accepting connections from the outside.\r
             """;
 
-    /// A refusal over TLS needs a handshake first, and takes one of the spare file handles until then.
+    /// A refusal over TLS needs a handshake first, and takes one of the spare file descriptors
+    /// until then.
     private static final int TLS_REFUSALS_MAX = 8;
 
     private final NodeLoop loop;

@@ -23,10 +23,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One client's socket: bytes in, batches of commands to the [CommandProcessor], replies out.
+/// One client's connection: it reads requests, passes them in batches to the [CommandProcessor],
+/// and sends the replies.
 ///
-/// Requests are parsed in the receive buffer itself. Only an incomplete request at its end is copied, into `rest`, and completed
-/// there by later reads. The replies to everything that one read brought leave in one write.
+/// Requests are parsed in the receive buffer itself. Only an incomplete request at its end is
+/// copied, into `rest`, and completed there by later reads. The replies to all requests of one read
+/// are sent in one write.
 ///
 /// Thread: owned by the node's loop.
 final class ClientConnection extends ChannelInboundHandlerAdapter implements ClientLink {
@@ -56,7 +58,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     /// Whether the connection is among those that [TurnReads] will run.
     private boolean gathered;
 
-    /// Received bytes that wait: the beginning of an incomplete request, or requests that may not run yet.
+    /// Unprocessed input: the beginning of an incomplete request, or requests that may not run yet.
     private @Nullable ByteBuf rest;
 
     private @Nullable ReplicaSession replicaSession;
@@ -66,11 +68,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     /// Whether [TurnReplies] will ask the connection to send at the end of the turn.
     private boolean awaitsSending;
 
-    /// Whether a primary with a valid lease has made a queued reply. Then the replies may leave only while the lease is valid.
+    /// Whether a primary with a valid lease has made a queued reply. Then the replies may be sent
+    /// only while the lease is valid.
     private boolean needsLease;
 
-    /// Whether the next command must wait until queued replies have left, because the node must first confirm its lease,
-    /// or because too many replies wait for the disk.
+    /// Whether the next command must wait until queued replies have been sent, because the node
+    /// must first confirm its lease, or because too many replies wait for the disk.
     private boolean withheld;
 
     /// What [UnauthenticatedBuffers] has counted for this client.
@@ -125,7 +128,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         countUnauthenticated(isUnauthenticated() && !closed ? client.memoryBytes() : 0);
     }
 
-    /// {@return whether the client has yet to show who it is}
+    /// {@return whether the client still has to authenticate}
     boolean isUnauthenticated() {
         return socket.isInHandshake()
                 || (!client.authenticated() && processor.requiresAuthentication());
@@ -138,7 +141,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         }
     }
 
-    /// {@return for how long the client has neither sent nor taken anything; 0 while its replies wait for the node}
+    /// {@return for how long the client has neither sent nor read anything; 0 while its replies
+    /// wait for the node}
     long idleMs() {
         if (awaitsSending) {
             return 0;
@@ -181,8 +185,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         }
     }
 
-    /// Called when the client has closed its sending side. Replies that are due at the end of the turn are still sent, but a
-    /// blocked command or a replica's stream is given up.
+    /// Called when the client has closed its sending side. Replies that are due at the end of the
+    /// turn are still sent, but a blocked command or a replica's stream is abandoned.
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event != ChannelInputShutdownEvent.INSTANCE) {
@@ -206,7 +210,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         registry.remove(client);
     }
 
-    /// Releases what waits, unless requests in it are running; then [#processRest] does it.
+    /// Releases the unprocessed input, unless requests in it are running; then [#processRest] does
+    /// it.
     private void dropRest() {
         ByteBuf waiting = rest;
         if (waiting != null && !processing) {
@@ -387,9 +392,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         return withheld || client.blocked() != null;
     }
 
-    /// Takes the replies that `reply` holds; they leave at the end of the turn.
+    /// Takes the replies that `reply` holds; they are sent at the end of the turn.
     ///
-    /// @param underLease whether they may leave only while the primary's lease is valid
+    /// @param underLease whether they may be sent only while the primary's lease is valid
     /// @param dependence what the replies depend on; see [ReplyBarrier#dependence]
     void queue(ReplyWriter reply, boolean underLease, long dependence, TurnReplies turn) {
         if (!reply.isEmpty()) {
@@ -485,7 +490,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         return !processing && arrived == null && rest == null && !awaitsSending && takesCommands();
     }
 
-    /// Gives away the received bytes whose commands have not begun; see [BusyClients].
+    /// Hands over the received bytes whose commands have not begun; see [BusyClients].
     ///
     /// @return null when there are none, or when a command of this client is running
     @Nullable ByteBuf handOver() {
@@ -551,9 +556,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     public void flushReplies() {
         processor.takeReplies(this);
         if (replies.transmit(processor.barrier()) != Decision.SEND) {
-            // The caller's data must come after replies that may not leave
-            // yet. Clients have no reason to send PSYNC right after writes, so
-            // the simplest answer is to close the connection.
+            // The caller's data must come after replies that may not be sent yet. Clients have no
+            // reason to send PSYNC right after writes, so the simplest answer is to close the
+            // connection.
             close();
         }
     }

@@ -28,18 +28,21 @@ import org.slf4j.LoggerFactory;
 
 /// Turns received bytes into executed commands, a batch at a time.
 ///
-/// A batch runs in two phases. First all its requests are parsed, and the memory that they will need is loaded ([KeysAhead]). Then the
-/// commands run one after the other and find their data in the cache. A batch is what one client has sent in a pipeline, or what several
-/// clients have sent in one turn of the loop ([TurnReads]); the clock and the settings are read once for it.
+/// A batch runs in two phases. First all its requests are parsed, and the memory that they will
+/// need is prefetched ([KeysAhead]). Then the commands run one after the other and find their data
+/// in the CPU cache. A batch is what one client has sent in a pipeline, or what several clients
+/// have sent in one turn of the loop ([TurnReads]); the clock and the settings are read once for
+/// it.
 ///
 /// Thread: owned by the node's loop.
 public final class CommandProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(CommandProcessor.class);
 
-    /// How many keys are loaded ahead besides the first of each request. More would push each other out of the cache.
+    /// How many keys are prefetched besides the first of each request. More would evict each other
+    /// from the CPU cache.
     private static final int FURTHER_KEYS_MAX = 1024;
 
-    /// Hashing a longer member twice would cost more than loading it ahead saves.
+    /// Hashing a longer member twice would cost more than prefetching it saves.
     private static final int MEMBER_BYTES_MAX = 256;
 
     private final NodeLoop loop;
@@ -261,8 +264,8 @@ public final class CommandProcessor {
     }
 
     private void queueReplies(ClientConnection connection) {
-        // Replies that do not concern keys leave even
-        // without a lease, so the node can be inspected.
+        // Replies that do not concern keys are sent even without a lease, so the node can be
+        // inspected.
         connection.queue(reply, underLease && ranOnKeys, barrier.dependence(batchMark), turn);
         turn.commandsRan();
     }
@@ -286,8 +289,8 @@ public final class CommandProcessor {
         }
     }
 
-    /// Loads the memory that the requests will need into the processor's cache. A single key would gain nothing, because
-    /// there is nothing else to load at the same time.
+    /// Prefetches the memory that the requests will need into the CPU cache. A single key would
+    /// gain nothing, because there is nothing else to load at the same time.
     private void lookAhead(int count) {
         if (count == 1 && !hasFurtherKeys(0)) {
             return;
@@ -412,7 +415,8 @@ public final class CommandProcessor {
 
     /// Queues a reply that is not part of a batch of this client.
     ///
-    /// @param leasedBefore whether it tells of something that happened under a lease, which may have lapsed since
+    /// @param leasedBefore whether it reports something that happened under a lease, which may have
+    ///     lapsed since
     void reply(ClientConnection connection, Consumer<ReplyWriter> writer, boolean leasedBefore) {
         // While another client's batch is running, the writer holds that client's replies.
         outsideBatches(() -> {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
-/// How many of the process's file handles clients may take. The others are for files, replicas and links between nodes: without them a
-/// node could not save, and would look dead to its cluster.
+/// How many of the process's file descriptors clients may use. The rest are reserved for files,
+/// replicas and links between nodes. Without them a node could not save, and its cluster would
+/// consider it failed.
 ///
 /// ```
 /// 0 .. in use at the start .. clients .................. | reserve: 1/8, from 32 to 1024 |

@@ -79,7 +79,8 @@ public final class RespServer implements AutoCloseable {
     ///
     /// It all happens in one task of the loop, so a client that gets a reply on one socket finds the others open.
     ///
-    /// @throws IOException naming the address that could not be bound, or when there are too few file handles
+    /// @throws IOException naming the address that could not be bound, or when there are too few
+    ///     file descriptors
     public void bind() throws IOException {
         var bound =
                 loop.eventLoop()
@@ -171,7 +172,7 @@ public final class RespServer implements AutoCloseable {
                         });
     }
 
-    /// Lowers `maxclients` to what the file handles allow.
+    /// Lowers `maxclients` to what the limit of file descriptors allows.
     private void limitClients() throws IOException {
         int most = handles.clientsMax();
         if (most < 1) {

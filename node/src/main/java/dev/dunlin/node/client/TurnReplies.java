@@ -12,9 +12,10 @@ import java.util.List;
 /// turn:  read a, run, queue | read b, run, queue | read c, run, queue | log to its readers | send a, send b, send c
 /// ```
 ///
-/// Why not each at once: a reply wakes up its client, which costs the kernel more than sending the reply. When replies are sent
-/// together, most of them find their clients awake. Besides, the node can check here that replies may leave at all: if it was
-/// frozen in the middle of a turn, and replaced meanwhile, it must not confirm what it did before.
+/// Replies are not sent one by one: a reply wakes up its client, which costs the kernel more than
+/// sending the reply. When replies are sent together, most of them find their clients awake.
+/// Besides, the node can check here that replies may be sent at all: if it was frozen in the middle
+/// of a turn, and replaced meanwhile, it must not confirm what it did before.
 ///
 /// Thread: owned by the node's loop.
 public final class TurnReplies {
@@ -64,14 +65,14 @@ public final class TurnReplies {
         afterSending.run();
     }
 
-    /// Tries again to send replies that could not leave before.
+    /// Tries again to send replies that could not be sent before.
     public void retry() {
         if (!waiting.isEmpty() && !scheduled) {
             send();
         }
     }
 
-    /// Sends what is waiting in the middle of a turn that takes long.
+    /// Sends the queued replies in the middle of a long turn.
     void sendNow() {
         if (!isSending) {
             beforeSending.run();

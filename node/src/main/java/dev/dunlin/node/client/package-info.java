@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The connections of clients: they read requests, run them in batches, and send each reply when it may leave.
+/// The connections of clients: they read requests, run them in batches, and send each reply when
+/// that is allowed.
 ///
-/// Read [CommandProcessor] first, which turns received bytes into commands; then [ClientConnection], the socket of one client; then
-/// [TurnReplies], through which all replies leave.
+/// Read [CommandProcessor] first, which turns received bytes into commands; then
+/// [ClientConnection], the socket of one client; then [TurnReplies], which sends all replies.
 @NullMarked
 package dev.dunlin.node.client;
 

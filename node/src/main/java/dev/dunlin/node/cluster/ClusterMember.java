@@ -89,7 +89,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     private ClusterView view;
     private SlotRouter.Options options = new SlotRouter.Options(EndpointType.IP, false, true);
 
-    /// By slot, the number of the last attempt to move it away that began in this process.
+    /// By slot, the number of the last outgoing migration attempt that began in this process.
     private final Map<Integer, Long> moves = new HashMap<>();
 
     private long lastMove;
@@ -172,7 +172,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         return options.endpointType();
     }
 
-    /// {@return which ports a client with or without TLS is told}
+    /// {@return the ports that are reported to a client with or without TLS}
     public ClientPorts portsFor(boolean tls) {
         return new ClientPorts(tlsCluster, tls);
     }
@@ -225,12 +225,14 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
                 portsFor(tls));
     }
 
-    /// {@return a number for the move that a slot of this node is in: if it is called off, the next one has another number}
+    /// {@return the attempt number of the migration of one of this node's slots} A migration that
+    /// follows a cancelled one has a different number.
     public long moveOf(int slot) {
         return moves.getOrDefault(slot, 0L);
     }
 
-    /// {@return the error that sends a client to the node to which a slot of this node is being moved}
+    /// {@return the error that sends a client to the node to which a slot of this node is being
+    /// migrated}
     public RespError askAt(int slot, NodeView target, boolean tls) {
         return SlotRouter.redirect("ASK", slot, target, options, portsFor(tls));
     }

@@ -9,21 +9,24 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides whether this node serves a command with keys, or else which error tells the client where to go.
 ///
-/// The rules and their order are those of `getNodeByQuery` in Redis 7.0 with Valkey 8's additions for replicas: unbound slot,
-/// several slots, cluster down, then the states of a slot that is being moved, then ownership.
+/// The rules and their order are those of `getNodeByQuery` in Redis 7.0 with Valkey 8's additions
+/// for replicas: unbound slot, several slots, cluster down, then the states of a slot that is being
+/// migrated, then ownership.
 ///
-/// Pure: what it needs to know about the keys comes with the question.
+/// Pure: the caller passes in the facts about the keys.
 final class SlotRouter {
     /// What the rules need to know about a command.
     ///
     /// @param slot slot of the first key
     /// @param sameSlot whether all keys are in it
     /// @param keys how many different keys there are
-    /// @param missing how many of them this node does not have; only looked at for slots that are being moved
+    /// @param missing how many of them this node does not have; only looked at for slots that are
+    ///     being migrated
     /// @param write whether any of the commands may write
     /// @param migrate whether the command is MIGRATE, which must run even where some of the keys are missing
-    /// @param asking whether the client has said ASKING, or the command implies it
-    /// @param readOnly whether a replica may serve it: the client has said READONLY, or the command is about shard channels
+    /// @param asking whether the client has sent ASKING, or the command implies it
+    /// @param readOnly whether a replica may serve it: the client has sent READONLY, or the command
+    ///     is about shard channels
     /// @param channels whether it has to do with shard channels, which may be served while the cluster is down
     record Question(
             int slot,

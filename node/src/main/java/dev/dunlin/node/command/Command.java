@@ -309,13 +309,13 @@ public final class Command {
         return this;
     }
 
-    /// {@return this command, of whose arguments those are passwords or names of users}
+    /// {@return this command, with a declaration of which arguments are passwords or user names}
     public Command hiding(Secrets those) {
         secrets = those;
         return this;
     }
 
-    /// {@return this command, which touches that besides its keys}
+    /// {@return this command, with a declaration of what it accesses besides its keys}
     public Command reaching(Reach more) {
         reach = more;
         return this;
@@ -345,7 +345,7 @@ public final class Command {
         id = number;
     }
 
-    /// Shows a check of rights the keys in these arguments.
+    /// Passes the keys in these arguments to an ACL check.
     void visitKeys(Args args, CheckedCall check) {
         if (keyFinder != null) {
             forEachKey(args, (key, its) -> check.name(key, Need.ofKey(its)));
@@ -388,7 +388,7 @@ public final class Command {
                                 .anyMatch(queued -> queued.runsScripts));
     }
 
-    /// Works out from the arguments what a call does with its key.
+    /// Determines from the arguments what a call does with its key.
     @FunctionalInterface
     public interface KeyFlags {
         List<String> of(Args args);

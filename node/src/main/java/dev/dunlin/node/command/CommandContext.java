@@ -61,7 +61,7 @@ public final class CommandContext {
     /// [Settings#changes] when the limits of `values` were last set.
     private int settingsSeen = -1;
 
-    /// For payloads of DUMP. It is kept because its memory is large beside a small value.
+    /// For payloads of DUMP. It is kept because its memory is large compared with a small value.
     private @Nullable RdbEncoder encoder;
 
     private @Nullable CommandRunner runner;

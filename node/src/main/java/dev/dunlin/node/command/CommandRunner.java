@@ -301,8 +301,9 @@ public final class CommandRunner {
         }
     }
 
-    /// Looks after clients that are blocked on keys; called at each tick. Serves those whose keys have changed without a command,
-    /// because they have expired. Redirects those whose slots this node does not serve any more, and refuses those that have lost the right.
+    /// Checks clients that are blocked on keys; called at each tick. Serves those whose keys have
+    /// changed without a command, because they have expired. Redirects those whose slots this node
+    /// does not serve any more, and refuses those that have lost the ACL permission.
     public void checkBlocked(long unixMs) {
         if (ctx.listeners().blockedKeys().hasReady()) {
             ctx.listeners().blockedKeys().serve(ctx, this, unixMs);
@@ -373,7 +374,7 @@ public final class CommandRunner {
             // A read has stopped early. The caller of the whole transaction reports the lost reply.
             failure = RespError.REPLY_DROPPED;
         } catch (RuntimeException | OutOfMemoryError e) {
-            // Keys that have expired on the way are among the effects.
+            // Keys that have expired during the command are among the effects.
             boolean changed = ctx.dirty() != dirtyBefore || !effects.isEmpty();
             effects.clear();
             if (changed || e instanceof RegionFull) {
@@ -391,7 +392,7 @@ public final class CommandRunner {
                 ctx.monitors().show(client, command, args, ctx.unixMs());
             }
         } finally {
-            // The data has changed, whatever happens to those who only watch.
+            // The data has changed, even if an observer fails.
             ranMessage = listening && effects.isMessage();
             if (listening) {
                 log(client, args, ctx.dirty() != dirtyBefore);

@@ -25,7 +25,7 @@ final class ConfigFile {
 
     /// {@return the text of a file, see [ConfigText]}
     ///
-    /// @throws ConfigException as redis-server says it
+    /// @throws ConfigException with the message of redis-server
     static String read(Path file) throws ConfigException {
         try {
             return TextFiles.read(file);
@@ -103,7 +103,7 @@ final class ConfigFile {
             case "include" -> include(words, depth);
             case "rename-command" -> rename(words);
             case "loadmodule" -> throw new IllegalArgumentException("modules cannot be loaded");
-            // Redis has dropped these and still reads over them.
+            // Redis has removed these directives, and still ignores them.
             case "list-max-ziplist-entries", "list-max-ziplist-value", "lua-replicate-commands" -> {
                 if (words.size() != 1) {
                     throw new IllegalArgumentException(BAD_DIRECTIVE);

@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Every directive that a node obeys, with the name and, unless its text says otherwise, the default of Redis 7.0. Those that a node only
-/// accepts are in [AcceptedDirectives].
+/// Every directive that a node implements, with the name and, unless its text says otherwise, the
+/// default of Redis 7.0. Those that a node only accepts are in [AcceptedDirectives].
 ///
 /// A row is all that a directive needs to be read, shown, changed and written back, and to be described in docs/configuration.md. The unit of
 /// its value is in the text.
@@ -325,7 +325,7 @@ public final class Directives {
         return CLUSTER.settings();
     }
 
-    /// {@return the directives that a node obeys, by topic, in the order of the manual}
+    /// {@return the directives that a node implements, by topic, in the order of the manual}
     static List<Topic> topics() {
         return Stream.of(
                         TOPICS,

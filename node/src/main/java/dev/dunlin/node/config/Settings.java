@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The values of all directives of one node.
 ///
-/// A part of the node that keeps something that follows from settings either registers with [#onChange], or compares [#changes].
+/// A part of the node that caches a value derived from settings either registers with [#onChange],
+/// or compares [#changes].
 ///
 /// Thread: filled before the node starts, then owned by its loop.
 public final class Settings {
@@ -69,7 +70,8 @@ public final class Settings {
         return setting.type().format(get(setting));
     }
 
-    /// {@return a number that is another one after each change, so that what follows from settings can be kept until then}
+    /// {@return a counter that changes with each change of a setting, so that derived values can be
+    /// cached until then}
     public int changes() {
         return changes;
     }
@@ -135,7 +137,8 @@ public final class Settings {
         renamings.add(renaming);
     }
 
-    /// Sets a directive from the words of a configuration line. Lines add up where Redis adds them up, as for `save`.
+    /// Sets a directive from the words of a configuration line. Repeated lines accumulate where
+    /// they do in Redis, as for `save`.
     ///
     /// @throws IllegalArgumentException saying what is wrong
     public void parse(String name, List<String> words) {
@@ -222,7 +225,8 @@ public final class Settings {
         }
     }
 
-    /// A hook may refuse the old values too, if they name a file that has gone bad since. It then keeps what it has.
+    /// A hook may refuse the old values too, if they name a file that has since become invalid. It
+    /// then keeps its current state.
     private static void runAgain(Runnable hook, IllegalArgumentException refused) {
         try {
             hook.run();

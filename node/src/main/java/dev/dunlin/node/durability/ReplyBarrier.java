@@ -23,8 +23,9 @@ import java.util.function.LongSupplier;
 ///
 /// The barrier has no timeout. With `appendfsync always`, the reply to a write waits for as long as the disk fails or hangs.
 ///
-/// The barrier notifies nobody. The caller asks again when the lease or the disk has made progress, and at each tick. A further
-/// condition on writes, such as acknowledgements of replicas, belongs in [#tracksWrites] and [#checkWrites].
+/// The barrier has no callbacks. The caller asks again when the lease or the disk has made
+/// progress, and at each tick. A further condition on writes, such as acknowledgements of replicas,
+/// belongs in [#tracksWrites] and [#checkWrites].
 ///
 /// Thread: owned by the node's loop. No method allocates.
 public final class ReplyBarrier {

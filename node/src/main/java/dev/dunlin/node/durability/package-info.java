@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Decides when a reply may leave the node, so that no client is told of a write that is less safe than promised.
+/// Decides when a reply may be sent, so that no write is acknowledged before it is as safe as
+/// promised.
 ///
 /// Read [ReplyBarrier] first, which has the rules; then [PrimaryLease] and [DiskProgress], the facts that it decides on.
 @NullMarked

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.eviction;
 
-/// How much processor time defragmenting may take, depending on how much memory is wasted: the `active-defrag-*` settings.
+/// How much CPU time defragmenting may take, depending on how much memory is wasted: the
+/// `active-defrag-*` settings.
 ///
 /// @param ignoreBytes waste up to this size is ignored
 /// @param lowerPercent the waste, as a percentage of the used memory, at which defragmenting begins
-/// @param upperPercent the waste at which it takes as much processor time as it may
-/// @param minPercent processor time at `lowerPercent`
-/// @param maxPercent processor time at `upperPercent`
+/// @param upperPercent the waste at which it takes the maximum CPU time
+/// @param minPercent CPU time at `lowerPercent`
+/// @param maxPercent CPU time at `upperPercent`
 public record DefragEffort(
         long ignoreBytes, int lowerPercent, int upperPercent, int minPercent, int maxPercent) {
-    /// {@return the percentage of processor time to use, 0 for none}
+    /// {@return the percentage of CPU time to use, 0 for none}
     ///
     /// @param usedBytes in live blocks
     /// @param residentBytes taken from the system

@@ -8,9 +8,9 @@ package dev.dunlin.node.eviction;
 ///                           ^ evicted first              offer(9) drops 3 when the pool is full
 /// ```
 ///
-/// Each eviction looks at a few random keys. Remembering the best ones of earlier evictions makes this nearly as good as looking
-/// at all keys; the idea is Redis's. A candidate may have been removed or accessed again by the time it is taken, so the caller
-/// must check it.
+/// Each eviction samples a few random keys. Remembering the best ones of earlier evictions makes
+/// this nearly as good as examining all keys; the idea is Redis's. A candidate may have been
+/// removed or accessed again by the time it is taken, so the caller must check it.
 ///
 /// Thread: owned by the node's loop.
 public final class EvictionPool {

@@ -9,9 +9,10 @@ import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import java.util.random.RandomGenerator;
 
-/// Finds the key that a policy would evict next, by looking at some keys of each database.
+/// Finds the key that a policy would evict next, by sampling keys of each database.
 ///
-/// After [#find] it shows the key. The caller must remove that key before it looks for another.
+/// After [#find], this object refers to the key. The caller must remove that key before it searches
+/// for another.
 ///
 /// Thread: owned by the node's loop.
 public final class Victims {
@@ -41,7 +42,8 @@ public final class Victims {
         this.random = random;
     }
 
-    /// @param samples how many keys of each database are looked at for one victim (`maxmemory-samples`)
+    /// @param samples how many keys of each database are sampled for one victim
+    ///     (`maxmemory-samples`)
     public void configure(EvictionPolicy newPolicy, int samples) {
         if (policy != newPolicy) {
             policy = newPolicy;

@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
 public final class HttpPort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
 
-    /// If one more comes, the oldest is closed, so that clients that hold connections open cannot lock others out.
+    /// When another connection arrives, the oldest is closed, so that clients that hold connections
+    /// open cannot lock others out.
     private static final int CONNECTIONS_MAX = 64;
 
     /// How long a connection may last, from its start to the end of the answer.

@@ -7,19 +7,20 @@ import org.jspecify.annotations.Nullable;
 
 /// Answers health checks, such as those of Kubernetes.
 ///
-/// A loop that hangs cannot answer, so another thread looks at when it last turned. "Alive" means no more than that it turns:
-/// restarting a node because it is loading its data, or waiting for something, would only make it start over.
+/// A loop that hangs cannot answer, so another thread checks when its last turn was. "Alive" means
+/// only that the loop runs: restarting a node because it is loading its data, or waiting for
+/// something, would only make it start over.
 ///
 /// Thread: [#observe] on the node's loop; [#live] and [#ready] may be called from any thread.
 public final class NodeHealth {
-    /// A loop that has not turned for this long does not count as alive. One long command can take that long, so a monitor should
-    /// ask several times before it acts.
+    /// A loop that has not run for this long does not count as alive. One long command can take
+    /// that long, so a monitor should ask several times before it acts.
     public static final long STALLED_MS = 5000;
 
     private final LongSupplier idleMs;
     private volatile @Nullable String obstacle = Readiness.STARTING;
 
-    /// @param idleMs how long the node's loop has not turned; called on any thread
+    /// @param idleMs how long the node's loop has not run; called on any thread
     public NodeHealth(LongSupplier idleMs) {
         this.idleMs = idleMs;
     }

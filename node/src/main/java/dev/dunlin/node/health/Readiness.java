@@ -13,7 +13,7 @@ public final class Readiness {
     /// The result before the first tick.
     static final String STARTING = "the node is starting";
 
-    /// @param ending whether the node is about to end
+    /// @param ending whether the node is about to shut down
     /// @param clustered whether the node runs in cluster mode
     /// @param cluster the cluster as the node sees it, null before the node has joined
     /// @param link to the primary

@@ -13,7 +13,7 @@ package dev.dunlin.node.heap;
 ///
 /// Thread: any; there is no state.
 public final class HeapBudget {
-    /// Less than this always fits into the part that is never given out, so callers need not ask.
+    /// Less than this always fits into the part that is reserved, so callers need not ask.
     public static final int UNCHECKED_BYTES = 1 << 20;
 
     private static final long MAX_BYTES = Runtime.getRuntime().maxMemory();
@@ -61,7 +61,7 @@ public final class HeapBudget {
         return Runtime.getRuntime().totalMemory();
     }
 
-    /// {@return whether so many bytes may be taken now} Collects garbage before it says no.
+    /// {@return whether so many bytes may be taken now} Collects garbage before it returns false.
     public static boolean hasRoom(long bytes) {
         if (bytes < UNCHECKED_BYTES || bytes <= freeBytes()) {
             return true;

@@ -62,7 +62,7 @@ public final class Database {
         return number;
     }
 
-    /// {@return how many keys there are, including expired ones that nobody has noticed yet}
+    /// {@return how many keys there are, including expired ones that have not been deleted yet}
     public int size() {
         return size;
     }
@@ -318,13 +318,13 @@ public final class Database {
         timed.remove(ref);
     }
 
-    /// Tells a running snapshot that the entry is about to be changed or removed.
+    /// Notifies a running snapshot that the entry is about to be changed or removed.
     public void beforeChange(int ref) {
         keyspace.beforeChange(number, ref);
     }
 
-    /// Tells a running snapshot that an element of a value that is a table is about to be changed or removed. Call
-    /// [#beforeChange] first.
+    /// Notifies a running snapshot that an element of a value that is a table is about to be
+    /// changed or removed. Call [#beforeChange] first.
     public void beforeElementChange(int root, int element) {
         keyspace.beforeElementChange(root, element);
     }

@@ -6,11 +6,14 @@ import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.Memory;
 
-/// Brings the memory that a batch of keys will need into the processor's cache, before the first of them is looked up.
+/// Prefetches the memory that a batch of keys will need into the CPU cache, before the first of
+/// them is looked up.
 ///
-/// A lookup waits for memory up to three times: for the root of the slot's table, for the key's bucket, and for its entry. Here the roots
-/// of all keys are loaded first, then all buckets, then all entries. These loads do not depend on each other, so the processor waits once for many of them. It can look only a
-/// limited number of instructions ahead, so the loads are in loops that do nothing else.
+/// A lookup waits for memory up to three times: for the root of the slot's table, for the key's
+/// bucket, and for its entry. Here the roots of all keys are loaded first, then all buckets, then
+/// all entries. These loads do not depend on each other, so the CPU waits once for many of them. It
+/// can look only a limited number of instructions ahead, so the loads are in loops that do nothing
+/// else.
 ///
 /// If a value is a large hash, set or sorted set, the same is then done for the member that its request names.
 ///

@@ -120,7 +120,8 @@ public final class Keyspace implements AutoCloseable {
         return databases[number];
     }
 
-    /// {@return where values are built before they get their place} It has one slot, and no client, snapshot or upkeep looks at it.
+    /// {@return where values are built before they are added to a database} It has one slot, and no
+    /// client, snapshot or upkeep looks at it.
     public Database drafts() {
         return drafts;
     }
@@ -231,7 +232,8 @@ public final class Keyspace implements AutoCloseable {
         return reclaimer.reclaim(entriesMax);
     }
 
-    /// Frees the oldest of what was dropped if a long command has dropped too much for the Java heap. What was dropped last stays readable.
+    /// Frees the oldest dropped data if a long command has dropped too much for the Java heap. What
+    /// was dropped last stays readable.
     public void limitGarbage() {
         reclaimer.limit();
     }

@@ -31,12 +31,12 @@ public interface SnapshotHook {
     /// [Keyspace#dispose]
     boolean keepsSlot(int database, int slot, int root, IntConsumer freeEntry);
 
-    /// The whole data set is about to be dropped, so nobody will need the rest of the snapshot.
+    /// The whole data set is about to be dropped, so the rest of the snapshot is not needed.
     void beforeDataSetGoes();
 
     /// Two databases have exchanged their entries.
     void swapped(int left, int right);
 
-    /// The keyspace is about to be closed: the snapshot must give back everything that it keeps.
+    /// The keyspace is about to be closed: the snapshot must release everything that it keeps.
     void keyspaceCloses();
 }

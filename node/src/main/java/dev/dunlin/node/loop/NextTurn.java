@@ -6,9 +6,10 @@ import java.util.concurrent.TimeUnit;
 
 /// Schedules the next slice of long work.
 ///
-/// A task that submits itself again with `execute` runs again in the same turn, slice after slice, for as long as the event loop
-/// spends on tasks. So do the slices that another thread submits as fast as they run. The event loop looks at the time after every 64
-/// tasks only: no socket is served for a second, or for several on a busy machine.
+/// A task that submits itself again with `execute` runs again in the same turn, slice after slice,
+/// for as long as the event loop spends on tasks. So do the slices that another thread submits as
+/// fast as they run. The event loop checks the clock after every 64 tasks only: no socket is served
+/// for a second, or for several on a busy machine.
 public final class NextTurn {
     private NextTurn() {}
 

@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
 /// while, because its process was stopped or its machine paused: a primary that was replaced in the meantime must not
 /// answer as if nothing had happened.
 ///
-/// It has two times, both read once per turn. [#steadyMs] is for everything that takes a while or is due later. [#unixMs] is for dates, and may
-/// jump when somebody sets the machine's clock, so few classes may use it (`ArchitectureTest`).
+/// It has two clocks, both read once per turn. [#steadyMs] is for durations and deadlines.
+/// [#unixMs] is for dates, and may jump when the machine's clock is set, so few classes may use it
+/// (`ArchitectureTest`).
 ///
 /// Thread: each method says whether other threads may call it.
 public final class NodeLoop {
@@ -57,8 +58,9 @@ public final class NodeLoop {
         this.unixMs = wallClock.getAsLong();
     }
 
-    /// Sets what ends the node: after a broken invariant ([#endsNode]), and after any exception that escapes a task, because nobody knows
-    /// what that task has left undone. Call this before the node serves.
+    /// Sets the callback that stops the node: after a broken invariant ([#endsNode]), and after any
+    /// exception that escapes a task, because that task may have left its work incomplete. Call
+    /// this before the node serves.
     public void onBroken(Runnable end) {
         onBroken = end;
         eventLoop.execute(() ->
@@ -103,7 +105,8 @@ public final class NodeLoop {
         return true;
     }
 
-    /// {@return `task` in a form that [#submit] takes without allocating anything, for work that is submitted again and again}
+    /// {@return `task` in a form that [#submit] takes without allocating anything, for work that is
+    /// submitted repeatedly}
     public Runnable reusable(Runnable task) {
         return new Guarded(this, task);
     }
@@ -200,7 +203,7 @@ public final class NodeLoop {
         return tasks > 0;
     }
 
-    /// Looks after the sockets in the middle of a task that takes long. On the loop.
+    /// Serves the sockets in the middle of a long task. On the loop.
     public void serveSockets() {
         Invariant.check(isInTask(), "the handler of the sockets is not running");
         if (eventLoop instanceof SocketLoop sockets) {
@@ -208,7 +211,7 @@ public final class NodeLoop {
         }
     }
 
-    /// {@return how often the loop has looked at its sockets; on the loop}
+    /// {@return how often the loop has polled its sockets; on the loop}
     public long turns() {
         return eventLoop instanceof SocketLoop sockets ? sockets.turns() : 0;
     }

@@ -49,8 +49,10 @@ public enum Transport {
             EpollIoHandler::newFactory),
     NIO("nio", NioSocketChannel.class, NioServerSocketChannel.class, NioIoHandler::newFactory);
 
-    /// With one request for many connections, Netty renews the request at once when it has failed. Without file handles, the loop
-    /// would then do nothing else; see [dev.dunlin.clusterbus.transport.AcceptPause]. Netty reads this before its first use of io_uring.
+    /// With one request for many connections, Netty renews the request at once when it has failed.
+    /// With no free file descriptors, the loop would then do nothing else; see
+    /// [dev.dunlin.clusterbus.transport.AcceptPause]. Netty reads this before its first use of
+    /// io_uring.
     private static final String ACCEPT_MANY = "io.netty.iouring.acceptMultiShotEnabled";
 
     static {
@@ -122,7 +124,8 @@ public enum Transport {
         return new SocketLoop.Group(threadName, handlers.get());
     }
 
-    /// Has the system probe a TCP connection that was silent for `seconds`, and end it after as long again, as Redis does.
+    /// Enables TCP keepalive: the system probes a connection that was idle for `seconds`, and
+    /// closes it after the same time again, as Redis does.
     ///
     /// @param seconds 0 for never
     public void keepAlive(Channel channel, int seconds) {

@@ -6,8 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A coroutine: a function that can stop in the middle and go on later.
 ///
-/// It has a thread of its own, because that is the only way for the JVM to keep a half finished function. But it never runs beside the
-/// script: whoever resumes it waits until it yields or ends. Work that belongs to the script's thread, such as commands, is passed to that
+/// It has a thread of its own, because that is the only way for the JVM to keep a half finished
+/// function. But it never runs concurrently with the script: the thread that resumes it waits until
+/// it yields or ends. Work that belongs to the script's thread, such as commands, is passed to that
 /// thread, which is waiting anyway; see [#onScriptThread].
 public final class LuaCoroutine {
     /// What the coroutine and the one that has resumed it tell each other.
@@ -145,7 +146,7 @@ public final class LuaCoroutine {
         } catch (StackOverflowError _) {
             last = new Signal.Failed(LuaError.of(LuaString.of("stack overflow")));
         } catch (Error e) {
-            // Whoever has resumed the coroutine waits for it, and must not do so for ever.
+            // The thread that resumed the coroutine waits for it, and must not wait forever.
             last = new Signal.Failed(new IllegalStateException("a coroutine broke down", e));
         }
         toResumer.add(last);

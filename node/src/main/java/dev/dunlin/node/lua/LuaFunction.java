@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// return x, y      ->  an array of both
 /// ```
 ///
-/// Nobody may change an array of arguments or results.
+/// Arrays of arguments and results must not be modified.
 public abstract class LuaFunction {
     /// No results, or no arguments.
     public static final Object[] NONE = {};

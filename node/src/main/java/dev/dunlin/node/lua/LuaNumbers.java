@@ -82,8 +82,8 @@ public final class LuaNumbers {
         return value instanceof LuaString s ? parse(s.bytes()) : null;
     }
 
-    /// {@return the number without its fraction, as C converts it} What C does with one that is too large is not defined; processors
-    /// return the smallest number.
+    /// {@return the number without its fraction, as C converts it} What C does with one that is too
+    /// large is not defined; CPUs return the smallest number.
     public static long toLong(double value) {
         return value >= -0x1p63 && value < 0x1p63 ? (long) value : Long.MIN_VALUE;
     }

@@ -171,7 +171,7 @@ public final class LuaState {
         @Nullable Object run();
     }
 
-    /// Runs something that may fail in the middle of many calls, and then forgets those.
+    /// Runs something that may fail in the middle of many calls, and then resets the call depth.
     public @Nullable Object protect(Attempt attempt) {
         int before = variables;
         try {
@@ -210,12 +210,14 @@ public final class LuaState {
         return new Object[count];
     }
 
-    /// {@return how much memory scripts have taken so far} Nobody knows how much of it they have given back.
+    /// {@return how much memory scripts have taken so far} How much of it they have released is
+    /// unknown.
     public long takenBytes() {
         return takenBytes;
     }
 
-    /// {@return whether scripts may take so many more bytes} Collects garbage before it says no.
+    /// {@return whether scripts may take so many more bytes} Collects garbage before it returns
+    /// false.
     public static boolean hasRoom(long bytes) {
         if (bytes <= HeapBudget.freeBytes()) {
             return true;

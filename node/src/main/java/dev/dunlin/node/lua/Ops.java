@@ -130,7 +130,7 @@ public final class Ops {
         throw LuaError.inOperator("loop in gettable");
     }
 
-    /// A store counts as a step, because it may keep a number whose object nobody has counted.
+    /// A store counts as a step, because it may keep a number whose object has not been counted.
     public static void setIndex(
             @Nullable Object table,
             LuaString key,

@@ -15,16 +15,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// `/metrics`. The node's loop only copies its figures; the text is made on the thread of the HTTP port.
+/// `/metrics`. The node's loop only copies the values; the text is formatted on the thread of the
+/// HTTP port.
 ///
-/// However many ask, the loop has one request at a time and a few in a second. If it does not answer in time, the page says
-/// `redis_up 0` and has only what is known without it.
+/// However many scrapes arrive, the loop gets one request at a time, and only a few per second. If
+/// the loop does not answer in time, the page reports `redis_up 0` and has only the metrics that do
+/// not need the loop.
 ///
 /// Thread: owned by the HTTP port.
 public final class MetricsPage implements HttpPort.Page {
     private static final long DEADLINE_MS = 2000;
 
-    /// Those who ask within this time get the same page.
+    /// Scrapes within this time get the same page.
     private static final long FRESH_MS = 200;
 
     private final NodeLoop loop;

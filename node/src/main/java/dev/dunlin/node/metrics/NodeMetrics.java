@@ -13,7 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The metrics of a node. Those that redis_exporter has too have its names and labels, so that dashboards made for it work (ADR 23).
+/// The metrics of a node. Metrics that redis_exporter also exports have its names and labels, so
+/// that dashboards made for it work (ADR 23).
 ///
 /// Anyone who reaches the port can read them, so no label has text that a client has chosen.
 ///
@@ -47,7 +48,8 @@ final class NodeMetrics {
         }
     }
 
-    /// Every series is there from the start, because Prometheus sees no increase in the first value of a new one.
+    /// Every series exists from the start, because Prometheus sees no increase in the first value
+    /// of a new one.
     private static Map<String, Long> errors(Map<String, Long> counted) {
         Map<String, Long> errors = new HashMap<>(Map.of(OTHER, 0L));
         ERRORS.forEach(error -> errors.put(error, 0L));

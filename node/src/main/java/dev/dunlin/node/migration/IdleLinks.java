@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Connections over which keys were sent, kept for a while: whoever moves slots sends a few keys at a time, to the same node.
+/// Connections over which keys were sent, kept open for a while: a resharding tool sends a few keys
+/// at a time to the same node.
 ///
 /// Thread: owned by the node's loop.
 final class IdleLinks {

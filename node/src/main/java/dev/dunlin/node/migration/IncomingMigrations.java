@@ -27,11 +27,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The slot migrations to this node. Their sources ask, and this node answers.
+/// The slot migrations to this node. The source sends the requests, and this node answers.
 ///
 /// Thread: owned by the node's loop.
 final class IncomingMigrations {
-    /// How long this node's replicas may take for what has come so far, and then for the rest, during which clients wait.
+    /// How long this node's replicas may take to acknowledge the keys received so far, and then the
+    /// remaining keys, while clients wait.
     private static final long REPLICAS_MS_MAX = 10_000;
 
     private static final long REPLICAS_REST_MS_MAX = 1000;
@@ -99,7 +100,7 @@ final class IncomingMigrations {
         return slots;
     }
 
-    /// {@return how many keys have to be deleted before the first one may come}
+    /// {@return how many keys have to be deleted before the first one may be imported}
     long expect(Client client, SlotMigrations.Offer offer) {
         MigrationTarget known = find(client);
         MigrationTarget receiver = known == null ? add(client, offer) : known;
@@ -163,8 +164,9 @@ final class IncomingMigrations {
         }
     }
 
-    /// Ends moves of the same slots from the same node. It would not begin another one if they were not over there; only the end of
-    /// their connection has not been seen here yet.
+    /// Ends earlier migrations of the same slots from the same source. The source starts a new
+    /// migration only after those have ended; this node has not yet noticed that their connections
+    /// closed.
     private void endEarlier(NodeId source, SlotSet slots) {
         for (MigrationTarget receiver : receivers) {
             if (receiver.record().source().equals(source) && receiver.slots().intersects(slots)) {
@@ -191,7 +193,7 @@ final class IncomingMigrations {
         return receiver;
     }
 
-    /// Agrees to take the slots soon, when the replicas have what has come so far.
+    /// Agrees to take the slots soon, when the replicas have the keys received so far.
     void prepare(Client client) {
         MigrationTarget receiver = require(client);
         whenReplicated(
@@ -206,7 +208,7 @@ final class IncomingMigrations {
                 });
     }
 
-    /// Takes the slots, when the replicas have the rest too.
+    /// Takes the slots, when the replicas have the remaining keys too.
     void take(Client client) {
         MigrationTarget receiver = require(client);
         whenReplicated(client, REPLICAS_REST_MS_MAX, () -> claim(receiver));

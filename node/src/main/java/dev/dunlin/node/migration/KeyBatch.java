@@ -40,7 +40,7 @@ final class KeyBatch {
 
     /// What RESTORE is told to do.
     enum Mode {
-        /// Create the key, with what is left of its time to live.
+        /// Create the key, with its remaining TTL.
         CREATE(0),
         /// Same, but a key of that name may be there.
         REPLACE(1),

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /// Sends keys to other nodes over connections of its own, one for each transfer at a time.
 ///
-/// Redis blocks the whole server during a transfer. Here only commands that touch the keys under way have to wait, so a slow
-/// target does not affect other clients.
+/// Redis blocks the whole server during a transfer. Here only commands that touch the keys in
+/// transit have to wait, so a slow target does not affect other clients.
 ///
 /// Thread: owned by the node's loop.
 public final class KeyMigrator implements Migrator {
@@ -131,8 +131,8 @@ public final class KeyMigrator implements Migrator {
         }
     }
 
-    /// This node has become a primary or a replica. The keys under way stay here: the new primary of this data set still has them,
-    /// and only a primary may delete anything.
+    /// This node has become a primary or a replica. The keys in transit stay here: the new primary
+    /// of this data set still has them, and only a primary may delete anything.
     public void roleChanged() {
         List.copyOf(transfers).forEach(Transfer::abandon);
     }

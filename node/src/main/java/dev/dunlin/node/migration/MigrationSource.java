@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves slots to another node, as [MigrationSourceRules] decides.
+/// Migrates slots to another node, as [MigrationSourceRules] decides.
 ///
 /// Thread: owned by the node's loop.
 final class MigrationSource implements TargetLink.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationSource.class);
 
-    /// The pause before the target is asked again whether it has deleted old copies, and before an answer is looked at that came in the
-    /// middle of a script.
+    /// The pause before the target is asked again whether it has deleted old copies, and before an
+    /// answer that arrived during a script is processed.
     private static final int PAUSE_MS = 10;
 
     private final NodeLoop loop;
@@ -45,7 +45,7 @@ final class MigrationSource implements TargetLink.Listener {
     private final SlotCopy copy;
     private @Nullable TargetLink link;
 
-    /// The state in which a test wants the migration to stand still, and what it would do next.
+    /// The state in which a test wants the migration to pause, and what it would do next.
     private String haltAt = "";
 
     private @Nullable Runnable halted;
@@ -99,7 +99,8 @@ final class MigrationSource implements TargetLink.Listener {
         progress();
     }
 
-    /// {@return whether a change to this slot must be noted} What was not copied yet will be copied as it is then.
+    /// {@return whether a change to this slot must be tracked} What was not copied yet will be
+    /// copied as it is then.
     boolean concerns(int slot) {
         return rules.copies() && slots.contains(slot) && copy.walk().hasReached(slot);
     }
@@ -108,7 +109,7 @@ final class MigrationSource implements TargetLink.Listener {
         copy.changed(key);
     }
 
-    /// {@return the keys that nobody may write to until the migration ends}
+    /// {@return the keys that must not be written until the migration ends}
     Set<KeyName> frozen() {
         return copy.frozen();
     }
@@ -198,15 +199,15 @@ final class MigrationSource implements TargetLink.Listener {
     private void proceed() {
         progress();
         MigrationSourceRules.State state = rules.state();
-        // The first keys are sent in any case, so that the move stops in the middle.
+        // The first keys are sent in any case, so that the migration stops in the middle.
         if (haltAt.equals(state.word())
                 && (state != MigrationSourceRules.State.COPYING || copy.walk().hasBegun())) {
             halted = this::proceed;
             return;
         }
         if (state == MigrationSourceRules.State.HOLDING && !cluster.isUndisputed()) {
-            // The target may have been prepared after an election, and would then outbid its
-            // winner.
+            // The target may have been prepared after an election, and its epoch would then
+            // override the winner's.
             loop.timer(PAUSE_MS, this::proceed);
             return;
         }

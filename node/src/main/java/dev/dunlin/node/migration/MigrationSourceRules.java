@@ -4,20 +4,23 @@ package dev.dunlin.node.migration;
 import dev.dunlin.clusterbus.model.Invariant;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what a primary does next to move slots to another one (CLUSTER MIGRATESLOTS).
+/// Decides what a primary does next to migrate slots to another primary (CLUSTER MIGRATESLOTS).
 ///
 /// ```
 /// CONNECTING -> AUTHENTICATING -> ESTABLISHING -> COPYING -> CATCHING_UP -> PREPARING -> HOLDING -> TAKING -> SUCCESS
 /// every state before TAKING -> CANCELLED          every state but the last ones -> FAILED
 /// ```
 ///
-/// While it copies the keys, this node serves them as usual. What has changed meanwhile is sent again, in rounds that get shorter. In
-/// HOLDING and TAKING nobody may use the slots, so that nothing changes any more: the rest is sent, and the target takes the slots.
+/// While it copies the keys, this node serves them as usual. What has changed meanwhile is sent
+/// again, in rounds that get shorter. In HOLDING and TAKING no client may use the slots, so that
+/// nothing changes any more: the rest is sent, and the target takes the slots.
 ///
-/// **Never do both nodes serve.** The target takes the slots at most [#CLAIM_MS] after it has agreed to be prepared, and this node
-/// begins to hold after that. So when no answer comes, it knows when the target cannot claim any more. If a majority of the primaries
-/// confirms its lease after that time, none of them has heard of a claim, and without them the target may not serve. This node
-/// then makes its own claim newer, and goes on.
+/// **The two nodes never serve a slot at the same time.** The target takes the slots at most
+/// [#CLAIM_MS] after it has confirmed that it is prepared, and this node begins to hold after that.
+/// So when no answer comes, it knows when the target cannot claim any more. If a majority of the
+/// primaries confirms its lease after that time, none of them has heard of a claim, and without
+/// them the target may not serve. This node then claims the slots under a newer epoch, and
+/// continues to serve them.
 ///
 /// Pure: times are milliseconds of a clock that never goes back.
 final class MigrationSourceRules {
@@ -36,7 +39,7 @@ final class MigrationSourceRules {
     /// Clients wait while this many changed keys are sent.
     private static final int REST_KEYS = 100;
 
-    /// So many rounds may fail to get shorter before clients wait nevertheless.
+    /// How many rounds may fail to get shorter before clients are made to wait anyway.
     private static final int LONG_ROUNDS_MAX = 3;
 
     /// The pause before the target is asked again whether it has deleted old copies.
@@ -107,7 +110,7 @@ final class MigrationSourceRules {
     /// Whether the target may have claimed the slots without this node having heard of it.
     private boolean inDoubt;
 
-    /// @param authenticates whether the target wants a password
+    /// @param authenticates whether the target requires a password
     /// @param silenceMsMax how long the target may take for an answer
     MigrationSourceRules(boolean authenticates, long silenceMsMax) {
         this.authenticates = authenticates;
@@ -134,7 +137,7 @@ final class MigrationSourceRules {
         return heldSinceMs == 0 ? 0 : steadyMs - heldSinceMs;
     }
 
-    /// {@return whether changes have to be noted, because the target has copies or will get them}
+    /// {@return whether changes have to be tracked, because the target has copies or will get them}
     boolean copies() {
         return state.compareTo(State.COPYING) >= 0 && !state.isLast();
     }
@@ -223,7 +226,7 @@ final class MigrationSourceRules {
         longKeyChanged = true;
     }
 
-    /// A part of a long request has left, so the target is not silent.
+    /// A part of a long request has been sent, so the target is not silent.
     void progressed(long steadyMs) {
         askedMs = steadyMs;
     }
@@ -290,7 +293,8 @@ final class MigrationSourceRules {
         }
     }
 
-    /// Looks at what has changed without the target. Called now and then, and when the cluster has changed.
+    /// Checks for changes that do not come from the target. Called periodically, and when the
+    /// cluster has changed.
     ///
     /// @param confirmedSinceMs a majority of the primaries has confirmed this node's lease since then
     void checkProgress(SlotOwner owner, long confirmedSinceMs, long steadyMs) {
@@ -318,7 +322,7 @@ final class MigrationSourceRules {
         }
     }
 
-    /// Ends the migration because an operator wants that.
+    /// Cancels the migration at an operator's request.
     ///
     /// @return false when it is too late, because the target may have the slots already
     boolean cancel() {
@@ -329,7 +333,8 @@ final class MigrationSourceRules {
         return true;
     }
 
-    /// Ends the migration for a reason that lies in this node. If the target may have the slots already, they are not given back.
+    /// Ends the migration because of a local failure. If the target may have the slots already,
+    /// they are not given back.
     void fail(@Nullable String reason) {
         if (!state.isLast()) {
             end(State.FAILED, reason == null ? "" : reason);

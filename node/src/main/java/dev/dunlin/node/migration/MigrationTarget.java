@@ -7,7 +7,8 @@ import dev.dunlin.node.command.Client;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Slots that come from another node, whose connection is an ordinary client that may write to them.
+/// One slot migration to this node. The source's connection is an ordinary client that may write to
+/// the migrating slots.
 ///
 /// Thread: owned by the node's loop.
 final class MigrationTarget {
@@ -48,7 +49,7 @@ final class MigrationTarget {
     /// @param turnMs the steady clock at the start of the loop's turn
     void checkProgress(ClusterView view, long steadyMs, long turnMs) {
         if (client.blocked() == null) {
-            // A command that has to wait is tried again and again, even if its sender is gone.
+            // A command that has to wait is retried repeatedly, even if its sender is gone.
             record.heard(client.lastCommandAtMs());
         }
         long silentMs = Math.max(0, turnMs - record.heardMs());

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
-/// Decides what a primary that gets slots from another one may do (CLUSTER MIGRATESLOTS). The other node leads; see [MigrationSourceRules].
+/// Decides what the target of a slot migration may do (CLUSTER MIGRATESLOTS). The source drives the
+/// migration; see [MigrationSourceRules].
 ///
 /// ```
 /// CLEANING -> RECEIVING -> PREPARED -> SUCCESS        each of the first three -> FAILED
@@ -10,7 +11,7 @@ package dev.dunlin.node.migration;
 /// Pure: times are milliseconds of a clock that never goes back.
 final class MigrationTargetRules {
     enum State {
-        /// Copies that an earlier move has left are being deleted.
+        /// Copies that an earlier migration has left are being deleted.
         CLEANING("waiting-for-ack"),
         RECEIVING("receiving-snapshot"),
         PREPARED("waiting-for-paused"),
@@ -93,9 +94,10 @@ final class MigrationTargetRules {
         state = State.SUCCESS;
     }
 
-    /// Lets each slot migration check its deadlines and the owner of its slots. Called now and then.
+    /// Lets each slot migration check its deadlines and the owner of its slots. Called
+    /// periodically.
     ///
-    /// @param heardAtMs when the source sent something for the last time
+    /// @param heardAtMs when the source last sent data
     void checkProgress(SlotOwner owner, long heardAtMs, long steadyMs) {
         heardMs = Math.max(heardMs, heardAtMs);
         if (owner == SlotOwner.MYSELF) {

@@ -28,12 +28,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// The slot migrations away from this node: it starts them, tells them which keys have changed, and keeps clients away from slots that
-/// are about to change their owner.
+/// The slot migrations from this node. This class starts them, notifies them of changed keys, and
+/// holds commands for slots that are about to change their owner.
 ///
 /// Thread: owned by the node's loop.
 final class OutgoingMigrations implements KeyChanges {
-    /// How many moves run at the same time; others wait.
+    /// How many migrations run at the same time; others wait.
     private static final int RUNNING_MAX = 4;
 
     private final NodeLoop loop;
@@ -73,7 +73,7 @@ final class OutgoingMigrations implements KeyChanges {
         this.random = random;
     }
 
-    /// {@return the slots of all moves that have not ended}
+    /// {@return the slots of all migrations that have not ended}
     SlotSet slots() {
         SlotSet slots = SlotSet.EMPTY;
         for (MigrationSource sender : running) {
@@ -120,7 +120,7 @@ final class OutgoingMigrations implements KeyChanges {
             MigrationSource next = waiting.remove();
             running.add(next);
             next.haltAt(haltAt);
-            // From now on a successor of this node must ask who has the slots.
+            // From now on a replica that replaces this node must ask which node owns the slots.
             oldCopies.add(next.slots());
             next.start(sockets, cluster.view());
         }
@@ -150,7 +150,7 @@ final class OutgoingMigrations implements KeyChanges {
         }
     }
 
-    /// Makes sure that a claim of which this node has not heard loses against its own.
+    /// Makes sure that this node's claim wins against a claim that it has not heard of.
     private void keepSlots(long epochMax) {
         if (epochMax > 0 && cluster.viewOfPrimary() != null) {
             cluster.execute(new ClusterCommand.KeepSlots(epochMax));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// MIGRATE and CLUSTER MIGRATESLOTS at work: sending keys, or whole slots, to other nodes without blocking this one.
+/// The implementation of MIGRATE and CLUSTER MIGRATESLOTS: it sends keys, or whole slots, to other
+/// nodes without blocking this one.
 ///
 /// Read [KeyMigrator] first, which sends the keys of one MIGRATE; then [MigrationSourceRules], the rules of a slot migration; then
 /// [MigrationSource], which carries them out.

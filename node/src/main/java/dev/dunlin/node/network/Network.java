@@ -22,7 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Sets up each new connection of a node as the directives say at that moment.
+/// Sets up each new connection of a node according to the current directives.
 ///
 /// Thread: owned by the node's loop, unless a method says otherwise.
 public final class Network {
@@ -33,7 +33,7 @@ public final class Network {
     private final BusGuard bus;
     private volatile @Nullable InetAddress source;
 
-    /// @param needsNoPassword whether anybody may be the user `default`
+    /// @param needsNoPassword whether the user `default` needs no password
     /// @throws IOException when certificates, secrets or the source address cannot be used
     public Network(
             NodeLoop loop,
@@ -65,7 +65,7 @@ public final class Network {
         }
     }
 
-    /// Looks for renewed certificates and secrets when that is due.
+    /// Checks for renewed certificates and secrets when that is due.
     public void tick() {
         tls.tick();
         bus.tick(isProtected());
@@ -131,7 +131,8 @@ public final class Network {
         return source;
     }
 
-    /// {@return the certificate that the node shows as a server, then the one that it shows as a client if that is another; any thread}
+    /// {@return the certificate that the node presents as a server, then the one that it presents
+    /// as a client if it differs; any thread}
     public List<X509Certificate> certificates() {
         return tls.certificates();
     }

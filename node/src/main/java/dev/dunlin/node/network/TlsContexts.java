@@ -27,9 +27,10 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the TLS engines of new connections from one state of the certificate files. Connections keep their engine when the files are renewed.
+/// Creates the TLS engines of new connections from one version of the certificate files.
+/// Connections keep their engine when the files are renewed.
 ///
-/// The engine is BoringSSL, unless only that of the JDK can do what is asked (ADR 22).
+/// The engine is BoringSSL, unless only the JDK's engine supports the configuration (ADR 22).
 ///
 /// Thread: any.
 final class TlsContexts {
@@ -55,8 +56,8 @@ final class TlsContexts {
         for (ClientAuth auth : ClientAuth.values()) {
             servers.put(auth, server(auth));
         }
-        // As in Redis, the authority vouches for a node whatever its name: nodes call each other by
-        // addresses that change.
+        // As in Redis, a certificate from the CA is accepted whatever name it has: nodes connect to
+        // each other at addresses that change.
         client =
                 build(
                         SslContextBuilder.forClient()
@@ -151,7 +152,8 @@ final class TlsContexts {
         return client.newEngine(allocator);
     }
 
-    /// {@return the certificate that the node shows as a server, then the one that it shows as a client if that is another}
+    /// {@return the certificate that the node presents as a server, then the one that it presents
+    /// as a client if it differs}
     List<X509Certificate> certificates() {
         return Stream.of(asServer, asClient)
                 .map(material -> material.chain().getFirst())

@@ -20,8 +20,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/// The TLS of one connection. To the handlers after it, the connection looks like a plain one: bytes come in direct buffers, trouble is an [IOException], and
-/// closing frees at once what was not sent.
+/// Handles TLS for one connection. To the handlers after it, the connection looks like a plain one:
+/// bytes come in direct buffers, a failure is an [IOException], and closing frees at once what was
+/// not sent.
 ///
 /// Thread: the connection's loop.
 public final class TlsHandler extends SslHandler {
@@ -56,7 +57,7 @@ public final class TlsHandler extends SslHandler {
                 : Math.max(handshakeBytes, internalBuffer().capacity());
     }
 
-    /// {@return the names in the peer's certificate; empty if it has shown none}
+    /// {@return the names in the peer's certificate; empty if it presented none}
     ///
     /// @param field a value of `tls-auth-clients-user`
     public List<String> peerNames(String field) {
@@ -82,7 +83,7 @@ public final class TlsHandler extends SslHandler {
         if (unsent == null || unsent.isEmpty()) {
             super.close(context, promise);
         } else {
-            // A closing message would wait behind all that the peer does not read.
+            // A close_notify alert would wait behind the data that the peer does not read.
             context.close(promise);
         }
     }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What protects a node's connections: TLS, the secret of the cluster bus, and protected mode.
+/// The security of a node's connections: TLS, the secret of the cluster bus, and protected mode.
 ///
-/// Read first: [dev.dunlin.node.network.Network], [dev.dunlin.node.network.TlsContexts], [dev.dunlin.node.network.TlsHandler].
+/// Read [Network] first, which sets up each new connection; then [TlsContexts], which creates TLS
+/// engines from the certificate files; then [TlsHandler], which handles TLS for one connection.
 @NullMarked
 package dev.dunlin.node.network;
 

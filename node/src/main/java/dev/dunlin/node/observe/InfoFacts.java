@@ -105,7 +105,7 @@ public interface InfoFacts {
     /// @param notCounted the part of `used` that does not count towards `max`: what the log keeps for replicas that lag behind
     /// @param pendingEntries entries that were dropped and are still being freed in the background
     /// @param freedEntries large values and tables that were freed in the background
-    /// @param defragPercent processor time that defragmenting may take now, 0 when it does not run
+    /// @param defragPercent CPU time that defragmenting may take now, 0 when it does not run
     record Memory(
             long used,
             long peak,
@@ -248,7 +248,7 @@ public interface InfoFacts {
 
     /// How busy the node's loop is. Times are in microseconds.
     ///
-    /// @param turns how often it has looked at its sockets
+    /// @param turns how often it has polled its sockets
     /// @param commandUs the part of `busyUs` in which commands ran
     /// @param turnUs how long a turn takes at present, without waiting
     record Loop(long turns, long busyUs, long commandUs, long turnsPerSecond, long turnUs) {}
@@ -274,7 +274,7 @@ public interface InfoFacts {
     record Defrag(
             long hits, long misses, long keyHits, long keyMisses, long totalMs, long currentMs) {}
 
-    /// Seconds of processor time.
+    /// Seconds of CPU time.
     record Cpu(double system, double user, double loopSystem, double loopUser) {}
 
     /// @param name as in COMMAND; subcommands are `container|subcommand`

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 ///
 /// Thread: stateless. Each read takes some microseconds.
 public final class ProcessStats {
-    /// Linux reports processor time in units of 1/100 s on every architecture.
+    /// Linux reports CPU time in units of 1/100 s on every architecture.
     private static final double TICKS_PER_SECOND = 100;
 
     private static final String OPEN_FILES = "Max open files";
@@ -23,7 +23,7 @@ public final class ProcessStats {
     private static final int USER_TICKS = 11;
     private static final int SYSTEM_TICKS = 12;
 
-    /// Seconds of processor time.
+    /// Seconds of CPU time.
     public record CpuTime(double system, double user) {}
 
     private ProcessStats() {}
@@ -54,23 +54,24 @@ public final class ProcessStats {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /// {@return how many file handles are open}
+    /// {@return how many file descriptors are open}
     public static long fileHandlesOpen() {
         String[] open = new File("/proc/self/fd").list();
         return open == null ? 0 : open.length;
     }
 
-    /// {@return processor time of all threads}
+    /// {@return CPU time of all threads}
     public static CpuTime processCpu() {
         return cpu(Path.of("/proc/self/stat"));
     }
 
-    /// {@return processor time of the calling thread}
+    /// {@return CPU time of the calling thread}
     public static CpuTime threadCpu() {
         return cpu(Path.of("/proc/thread-self/stat"));
     }
 
-    /// {@return for how many nanoseconds the calling thread had something to do: it was running, or waiting for a processor}
+    /// {@return for how many nanoseconds the calling thread was runnable: it was running, or
+    /// waiting for a CPU}
     public static long threadBusyNs() {
         List<String> fields = words(Path.of("/proc/thread-self/schedstat"));
         return fields.size() > 1

@@ -16,9 +16,10 @@ package dev.dunlin.node.offheap;
 /// expiry: Unix time in milliseconds, then the position in the list of expiring entries or, for the field of a hash, in its heap
 /// ```
 ///
-/// The header is read with one 8-byte load, and each change to it is one 8-byte store. After a narrower store, a processor cannot
-/// forward the data to a wider load, which then waits until the store has reached the cache. Integers are little-endian. The
-/// allocator's block may be larger than the entry.
+/// The header is read with one 8-byte load, and each change to it is one 8-byte store. After a
+/// narrower store, a CPU cannot forward the data to a wider load, which then waits until the store
+/// has reached the cache. Integers are little-endian. The allocator's block may be larger than the
+/// entry.
 ///
 /// Thread: stateless; entries belong to the node's loop.
 public final class Entry {
@@ -49,7 +50,7 @@ public final class Entry {
         return bytes(keyBytes(entry), valueBytes(entry), expires(entry));
     }
 
-    /// Brings the second and third cache line of an entry into the processor's cache, if it has them.
+    /// Prefetches the second and third cache line of an entry into the CPU cache, if it has them.
     ///
     /// @return a number without meaning, which the caller must use
     public static int loadRest(long entry) {

@@ -254,7 +254,8 @@ public final class HashIndex {
         return next;
     }
 
-    /// Brings the entries that [#collect] has found into the processor's cache, which then waits once for all of them.
+    /// Prefetches the entries that [#collect] has found into the CPU cache, so that the CPU waits
+    /// once for all of them.
     private void loadEntries(int count) {
         int sum = 0;
         for (int i = 0; i < count; i++) {
@@ -367,7 +368,8 @@ public final class HashIndex {
         }
     }
 
-    /// Draws as many buckets as [#random] usually needs, so that the processor waits once for all of them.
+    /// Draws as many buckets as [#random] usually needs, so that the CPU waits once for all of
+    /// them.
     private void drawBuckets(long root, RandomGenerator random) {
         for (int i = 0; i < drawn.length; i++) {
             drawn[i] = bucketAddress(root, random.nextInt(bucketCount(root)));
@@ -399,7 +401,7 @@ public final class HashIndex {
         long root = allocator.address(rootRef);
         int buckets = bucketCount(root);
         int filled = from;
-        // Not more than there are, or the same entries would be drawn again and again.
+        // Not more than there are, or the same entries would be drawn repeatedly.
         int end = Math.min(to, from + Memory.getInt(root + SIZE_OFFSET));
         for (int tries = 0; tries < SAMPLED_BUCKETS_MAX && filled < end; tries++) {
             int count = collect(bucketAddress(root, random.nextInt(buckets)));
@@ -456,7 +458,7 @@ public final class HashIndex {
         int count = bucketCount(root);
         int mask = mask(count);
         int bucket = (int) hash & mask;
-        // A bucket that does not exist yet loses its top bit. A branch would be guessed wrong for
+        // A bucket that does not exist yet loses its top bit. A branch would be mispredicted for
         // every other key.
         int missing = (count - 1 - bucket) >> 31;
         return bucketAddress(root, bucket & ~(missing & ~(mask >>> 1)));
@@ -467,8 +469,9 @@ public final class HashIndex {
         return tag == 0 ? 1 : tag;
     }
 
-    /// {@return one bit for each slot of the bucket that has this tag} Slots 0 to 7 have bit 3 of the byte with their number, slots 8 to 11 bit 7
-    /// of bytes 0 to 3. So no branch depends on where in its bucket a key is, which the processor cannot guess.
+    /// {@return one bit for each slot of the bucket that has this tag} Slots 0 to 7 have bit 3 of
+    /// the byte with their number, slots 8 to 11 bit 7 of bytes 0 to 3. So no branch depends on
+    /// where in its bucket a key is, which the CPU cannot predict.
     private static long matches(long bucket, long tag) {
         long pattern = tag * ONES;
         return zeroBytes(Memory.getLong(bucket) ^ pattern) >>> 4

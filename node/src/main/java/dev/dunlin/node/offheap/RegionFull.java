@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.offheap;
 
-/// A block could not be had. Whoever was changing data has done so in part only.
+/// A block could not be allocated. The change in progress is only partly applied.
 public final class RegionFull extends OutOfMemoryError {
     private static final long serialVersionUID = 1;
 

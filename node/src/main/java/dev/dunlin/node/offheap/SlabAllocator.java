@@ -10,10 +10,11 @@ import java.util.Arrays;
 /// slab   | block | block | free block: ref of next free | block | never used ... |
 /// ```
 ///
-/// Blocks up to 1 KiB come in steps of 8 bytes, and larger ones up to 8 KiB in eight steps per power of two, so rounding costs a
-/// key-value pair 4 bytes on average. Each slab has its own free list. When its last block is freed its pages become free, and
-/// when enough free pages lie together the system gets them back. The page of a block tells which slab it is in, so blocks have
-/// no header, and the state of a slab is a few ints that stay in the processor's cache.
+/// Blocks up to 1 KiB come in steps of 8 bytes, and larger ones up to 8 KiB in eight steps per
+/// power of two, so rounding costs a key-value pair 4 bytes on average. Each slab has its own free
+/// list. When its last block is freed its pages become free, and when enough free pages lie
+/// together the system gets them back. The page of a block tells which slab it is in, so blocks
+/// have no header, and the state of a slab is a few ints that stay in the CPU cache.
 ///
 /// Limits: 32 GiB of data per node (32-bit references in units of 8 bytes); one block at most 2 GiB.
 ///

@@ -70,10 +70,11 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
     private State state = State.OFF;
     private @Nullable AofLog log;
 
-    /// Completes when the previous log is closed, with what went wrong or an empty text.
+    /// Completes when the previous log is closed, with an error message or an empty string.
     private CompletableFuture<String> closing = CompletableFuture.completedFuture("");
 
-    /// Whether the files were loaded or written since the node has started. If not, they may have data that nobody else has.
+    /// Whether the files were loaded or written since the node has started. If not, they may have
+    /// data that exists nowhere else.
     private boolean filesKnown;
 
     private long retryAtMs;
@@ -146,7 +147,8 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
                 handOver(
                         AofLog.openLast(loaded.files(), emptyBase),
                         opened -> {
-                            // The file goes on where it ends. Its log must not be reset after that.
+                            // Appending continues at the end of the file. Its log must not be reset
+                            // after that.
                             loaded.cut()
                                     .ifPresent(cut ->
                                             replication
@@ -166,8 +168,8 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         });
     }
 
-    /// Passes opened files to the loop. If the loop has ended, it closes them, because nobody else would.
-    /// Called in the background.
+    /// Passes opened files to the loop. If the loop has ended, it closes them, because they have no
+    /// other owner. Called in the background.
     private void handOver(AofLog.Opened opened, Consumer<AofLog.Opened> taker) {
         if (!loop.offer(() -> taker.accept(opened))) {
             opened.discard();
@@ -243,7 +245,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         if (wanted && state == State.OFF) {
             want(0);
             if (!filesKnown && !loading.isLoading()) {
-                // At once, so that after a crash the dump counts, and not an older file.
+                // At once, so that after a crash the dump is loaded, and not an older file.
                 openFirst();
             }
         } else if (!wanted && state != State.OFF) {
@@ -535,7 +537,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
 
     /// Stops at shutdown.
     ///
-    /// @return completes when everything is on disk, with what went wrong or an empty text
+    /// @return completes when everything is on disk, with an error message or an empty string
     public CompletableFuture<String> close() {
         stop();
         state = State.OFF;

@@ -59,7 +59,7 @@ public final class DumpSaver implements Persistence {
 
     private final SaveTries tries = new SaveTries();
 
-    /// When the last good save ended, for the save points, and its date, for people.
+    /// When the last successful save ended, for the save points, and its date, for display.
     private long lastSaveMs;
 
     private long lastSaveUnixMs;

@@ -73,8 +73,8 @@ public final class StartUp {
         return settings.get(Directives.APPEND_ONLY) || hasDump;
     }
 
-    /// Loads the append-only file if the node keeps one, else the dump file. An append-only file that does not exist yet begins
-    /// with the dump, so that turning it on loses nothing.
+    /// Loads the append-only file if the node keeps one, else the dump file. An append-only file
+    /// that does not exist yet is created from the dump, so that turning it on loses nothing.
     ///
     /// @param onDone called once, on the loop
     public void load(Consumer<Result> onDone) {

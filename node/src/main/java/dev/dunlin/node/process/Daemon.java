@@ -13,7 +13,8 @@ import java.util.List;
 
 /// `daemonize`. A JVM cannot fork, so it starts a second one with the same options, which leaves the terminal's session.
 ///
-/// The first one passes on the error output of the second until that listens. So a start that fails says why, and has the status 1.
+/// The first process forwards the standard error of the second until the second listens. So a
+/// failed start prints its reason, and exits with status 1.
 ///
 /// Thread: the main thread.
 public final class Daemon {
@@ -55,7 +56,7 @@ public final class Daemon {
                         main.getName()));
         command.addAll(arguments);
         var builder = new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.DISCARD);
-        // The command has their options already, and an agent must not be loaded twice.
+        // The command line already has their options, and an agent must not be loaded twice.
         builder.environment()
                 .keySet()
                 .removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));

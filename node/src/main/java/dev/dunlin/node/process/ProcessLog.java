@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /// The log of the process: text on the standard output, until directives say otherwise.
 ///
-/// A line is written before the call that logs it returns, so the last words of a process are not lost.
+/// A line is written before the call that logs it returns, so the last lines before an exit are not
+/// lost.
 ///
 /// Thread: any. Logback lets one thread at a time write.
 public final class ProcessLog extends AppenderBase<ILoggingEvent> {
@@ -60,7 +61,8 @@ public final class ProcessLog extends AppenderBase<ILoggingEvent> {
                 : Optional.empty();
     }
 
-    /// Leaves out everything but errors of this thread, and of all that descend from it from now on.
+    /// Suppresses everything but errors for this thread, and for all threads that descend from it
+    /// from now on.
     ///
     /// @return what ends this
     public static Runnable mute() {

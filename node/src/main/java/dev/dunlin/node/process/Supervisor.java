@@ -8,7 +8,8 @@ import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells systemd how the process is, as `sd_notify` does. Does nothing unless `supervised` asks for it.
+/// Reports the state of the process to systemd, as `sd_notify` does. Does nothing unless
+/// `supervised` enables it.
 ///
 /// Thread: the main thread.
 public final class Supervisor {

@@ -10,7 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Everybody who has subscribed to the same channel or pattern.
+/// All subscribers of one channel or pattern.
 ///
 /// Thread: owned by the node's loop.
 final class Audience {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// All subscriptions of a node, and the way of a message to them.
+/// All subscriptions of a node, and the delivery of messages to them.
 ///
 /// ```
 /// PUBLISH -> body (encoded once) -> Audience -> each Subscriber's list | end of the batch: one write for each Subscriber
@@ -65,7 +65,7 @@ public final class PubSub {
     private long bodyBytes;
     private boolean scheduled;
 
-    /// Who has messages waiting, and the memory of these messages.
+    /// The subscribers with waiting messages, and the memory of these messages.
     private List<Subscriber> waiting = new ArrayList<>();
 
     private final List<ByteBuf> bodies = new ArrayList<>();
@@ -89,12 +89,12 @@ public final class PubSub {
 
     // Subscriptions
 
-    /// {@return the names that somebody has subscribed to}
+    /// {@return the names that have subscribers}
     public Iterable<Bytes> names(Kind kind) {
         return audiences(kind).keySet();
     }
 
-    /// {@return how many different names somebody has subscribed to}
+    /// {@return how many different names have subscribers}
     public int nameCount(Kind kind) {
         return audiences(kind).size();
     }
@@ -130,7 +130,7 @@ public final class PubSub {
         }
     }
 
-    /// Ends all subscriptions of a client without telling it.
+    /// Ends all subscriptions of a client without notifying it.
     public void remove(Subscriber subscriber) {
         for (Kind kind : Kind.values()) {
             for (Bytes name : List.copyOf(subscriber.names(kind))) {
@@ -140,8 +140,8 @@ public final class PubSub {
         subscriber.dropWaiting();
     }
 
-    /// Ends the subscriptions to shard channels of slots that this node does not serve any more, and tells their clients, which then
-    /// subscribe again where the slot is now.
+    /// Ends the subscriptions to shard channels of slots that this node does not serve any more,
+    /// and notifies their clients, which then subscribe again where the slot is now.
     public void keepShardChannels(IntPredicate serves) {
         if (shardChannels.isEmpty()) {
             return;
@@ -158,7 +158,7 @@ public final class PubSub {
 
     // Messages
 
-    /// Sends a message to all who have subscribed to its channel, or to a pattern that matches it.
+    /// Sends a message to all subscribers of its channel, or of a pattern that matches it.
     ///
     /// @param kind [Kind#CHANNEL] or [Kind#SHARD_CHANNEL]
     /// @param channel address of its name

@@ -67,7 +67,7 @@ public final class Subscriber {
         };
     }
 
-    /// {@return what the client has subscribed to, in this order}
+    /// {@return what the client has subscribed to, in the order of subscription}
     public Set<Bytes> names(Kind kind) {
         return Collections.unmodifiableSet(all(kind));
     }
@@ -97,7 +97,8 @@ public final class Subscriber {
         return total > 0;
     }
 
-    /// {@return the number that replies about this kind name: channels and patterns count together}
+    /// {@return the subscription count in replies about this kind: channels and patterns count
+    /// together}
     public int count(Kind kind) {
         return kind == Kind.SHARD_CHANNEL
                 ? shardChannels.size()
@@ -118,7 +119,8 @@ public final class Subscriber {
 
     /// Moves the waiting messages out of the Java heap, so that their bodies can be released.
     ///
-    /// @param bytesMax how much more memory they may take; if that is too little, the client is given up
+    /// @param bytesMax how much more memory they may take; if that is too little, the client is
+    ///     disconnected
     void encodeWaiting(ReplyWriter writer, long bytesMax) {
         writer.begin(resp3.getAsBoolean());
         boolean fits = true;
@@ -180,7 +182,7 @@ public final class Subscriber {
         }
     }
 
-    /// Tells the client that a subscription has ended without its doing.
+    /// Notifies the client that the node has ended one of its subscriptions.
     void sendEnd(Kind kind, Bytes name) {
         outlet.send(reply -> writeEnd(reply, kind, name));
     }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Pub/sub: who has subscribed to what, and how published messages reach them.
+/// Pub/sub: subscriptions, and the delivery of published messages.
 ///
-/// Read [PubSub] first, which has all subscriptions of a node and publishes; then [Subscriber], the client's side; then
-/// [Audience], everybody who has subscribed to the same name. The commands are in `command.pubsub`.
+/// Read [PubSub] first, which has all subscriptions of a node and publishes; then [Subscriber], the
+/// client's side; then [Audience], all subscribers of one channel or pattern. The commands are in
+/// `command.pubsub`.
 @NullMarked
 package dev.dunlin.node.pubsub;
 

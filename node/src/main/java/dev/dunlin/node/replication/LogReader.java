@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A position in the [ReplicationLog], from which the feed of a replica or the append-only file reads.
 ///
-/// Bytes are handed out as slices of the log's own memory, so all readers share one copy. What a reader has not read
-/// yet stays in memory, up to its [LogReaderLimit]. A reader that falls further behind is overrun: it gets no more
-/// bytes and has to start over.
+/// Bytes are handed out as slices of the log's own memory, so all readers share one copy. What a
+/// reader has not read yet stays in memory, up to its [LogReaderLimit]. A reader that lags further
+/// is overrun: it gets no more bytes and has to start over.
 ///
 /// Thread: the node's loop. The slices may be released by any thread.
 public final class LogReader implements AutoCloseable {

@@ -155,7 +155,8 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
 
     // ---- Connection ----
 
-    /// Sends a line end, which does not count in the offset, while the replica waits for the data set.
+    /// Sends a newline, which does not count in the offset, while the replica waits for the data
+    /// set.
     void keepAlive() {
         socket.send("\n");
     }

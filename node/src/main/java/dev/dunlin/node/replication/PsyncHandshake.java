@@ -10,8 +10,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// What a replica and its primary say to each other, from the first PING to the reply to PSYNC. No I/O: lines and times go in,
-/// commands to send and the outcome come out.
+/// The handshake between a replica and its primary, from the first PING to the reply to PSYNC. No
+/// I/O: lines and times go in, commands to send and the outcome come out.
 ///
 /// ```
 /// AWAIT_PONG -> AWAIT_REPLIES (AUTH, REPLCONF ..., pipelined) -> [AWAIT_NODE_ID] -> AWAIT_PSYNC -> DONE
@@ -37,7 +37,8 @@ public final class PsyncHandshake {
     /// The error code of a node that does not have the expected id.
     public static final String WRONG_NODE = "WRONGNODE";
 
-    /// The version of Valkey whose files we can read. Valkey 9 sends the times of hash fields only to replicas that name it or a later one.
+    /// The version of Valkey whose files we can read. Valkey 9 sends field TTLs only to replicas
+    /// that name it or a later one.
     private static final String VALKEY_VERSION = "9.0.0";
 
     /// What happened.
@@ -215,7 +216,8 @@ public final class PsyncHandshake {
                 });
         actions.add(replconf("listening-port", Integer.toString(identity.listeningPort())));
         identity.announceIp().ifPresent(ip -> actions.add(replconf("ip-address", ip)));
-        // The version comes last, because who does not know the option ignores all after it.
+        // The version comes last, because a primary that does not know the option ignores all later
+        // options.
         actions.add(
                 replconf(
                         "capa",

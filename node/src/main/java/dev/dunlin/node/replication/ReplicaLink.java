@@ -48,7 +48,8 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLink.class);
     private static final int DATABASE_DIGITS_MAX = 9;
 
-    /// The kernel doubles the pause between its attempts to connect. After a partition, a new connection gets through sooner.
+    /// The kernel doubles the delay between its connection attempts. After a partition, a new
+    /// connection gets through sooner.
     private static final long CONNECT_MS_MAX = 5000;
 
     /// The link has not carried a write.
@@ -214,7 +215,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         return stream == null ? state.log().offset() : stream.receivedOffset();
     }
 
-    /// Gives the handshake the time, because it checks its own timeout.
+    /// Passes the current time to the handshake, because it checks its own timeout.
     void tick(long steadyMs) {
         if (!handshake.done()) {
             act(handshake.step(new PsyncHandshake.Event.Tick(steadyMs)));
@@ -244,7 +245,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         sendText("\n");
     }
 
-    /// Closes the link. The owner is told once, during this call.
+    /// Closes the link. The owner is notified once, during this call.
     ///
     /// @param forget whether our data may not match our offset any more
     void close(String reason, boolean forget) {
@@ -357,8 +358,8 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         try {
             read(in);
         } catch (ProtocolViolation violation) {
-            // As in Redis: if the primary's stream makes no sense, what we have
-            // applied of it may be wrong too.
+            // As in Redis: if the primary's stream cannot be parsed, what we have applied of it may
+            // be wrong too.
             fail("protocol error: " + violation.getMessage());
         } finally {
             in.release();

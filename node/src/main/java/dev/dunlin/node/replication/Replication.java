@@ -208,7 +208,7 @@ public final class Replication implements AutoCloseable {
     /// Applies new settings; running syncs keep the old ones.
     public void configure(ReplicationConfig changed) {
         config = changed;
-        // The change may be what the last sync has failed for, such as a password.
+        // The change may fix the cause of the last failed sync, such as a password.
         backoff.reset();
         log().resizeBacklog(changed.backlogBytes());
     }
@@ -221,8 +221,8 @@ public final class Replication implements AutoCloseable {
         }
     }
 
-    /// During a failover, holds back the records that this class adds to the stream by itself (PING, REPLCONF GETACK), so that
-    /// the offset stands still.
+    /// During a failover, holds back the records that this class adds to the stream by itself
+    /// (PING, REPLCONF GETACK), so that the offset does not advance.
     public void pauseWrites(boolean paused) {
         writesPaused = paused;
     }

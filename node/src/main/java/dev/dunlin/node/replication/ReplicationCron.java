@@ -4,18 +4,21 @@ package dev.dunlin.node.replication;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Decides which regular duties of replication are due. Called about ten times a second; usually nothing is due.
+/// Decides which periodic replication tasks are due. Called about ten times a second; usually
+/// nothing is due.
 ///
-/// Both sides have a heartbeat of one second. A primary sends line ends to replicas that wait for a snapshot, appends a PING to
-/// the stream every `repl-ping-replica-period`, and drops replicas that were silent for `repl-timeout`. A replica sends its
-/// offset, or line ends while it loads or waits, and drops the link when the primary is silent.
+/// Both sides have a heartbeat of one second. A primary sends newlines to replicas that wait for a
+/// snapshot, appends a PING to the stream every `repl-ping-replica-period`, and drops replicas that
+/// were silent for `repl-timeout`. A replica sends its offset, or newlines while it loads or waits,
+/// and drops the link when the primary is silent.
 ///
 /// Thread: none of its own.
 public final class ReplicationCron {
     private static final long BEAT_MS = 1000;
 
-    /// A replica that has waited this long sends line ends. If the primary's end of the connection is gone, they cause a reset.
-    /// Otherwise the replica would wait for `repl-timeout` before it reconnects.
+    /// A replica that has waited this long sends newlines. If the primary's end of the connection
+    /// is gone, they cause a reset. Otherwise the replica would wait for `repl-timeout` before it
+    /// reconnects.
     private static final long PROBE_AFTER_MS = 2000;
 
     /// Something to do.
@@ -23,7 +26,7 @@ public final class ReplicationCron {
         /// Append a PING to the stream.
         record Ping() implements Duty {}
 
-        /// Send a line end to a replica that waits. It does not count in the offset.
+        /// Send a newline to a replica that waits. It does not count in the offset.
         record KeepAlive(ReplicaProgress replica) implements Duty {}
 
         /// Close the connection of a silent replica.
@@ -38,7 +41,7 @@ public final class ReplicationCron {
         /// Tell the primary our offset.
         record SendAck() implements Duty {}
 
-        /// Send a line end to the primary, which ignores it.
+        /// Send a newline to the primary, which ignores it.
         record SendKeepAlive() implements Duty {}
 
         /// Close the link and connect again: the primary is silent.
@@ -48,7 +51,7 @@ public final class ReplicationCron {
     /// What the rules look at.
     ///
     /// @param primary whether this node is a primary, not a replica with sub-replicas
-    /// @param writesPaused whether a failover holds back writes: then the stream must stand still
+    /// @param writesPaused whether a failover holds back writes: then the stream must not advance
     /// @param backlogActive whether a backlog exists
     /// @param replicas attached replicas
     /// @param link state of our own link

@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
 ///                 |<----------- backlog: at least backlogBytes ------------>|
 /// ```
 ///
-/// The offset counts bytes since the history began; PSYNC, ACK and WAIT refer to it. Chunks older than the backlog are reused,
-/// unless a [LogReader] still needs them: then they stay, up to the reader's limit. Without a backlog and without readers the log
-/// is not [#active()]: bytes are dropped and the offset stands still, as in Redis.
+/// The offset counts bytes since the history began; PSYNC, ACK and WAIT refer to it. Chunks older
+/// than the backlog are reused, unless a [LogReader] still needs them: then they stay, up to the
+/// reader's limit. Without a backlog and without readers the log is not [#active()]: bytes are
+/// dropped and the offset does not advance, as in Redis.
 ///
 /// Writing is the hot path of every write command: [#startCommand] and one `bulk` per argument. Nothing is allocated per command.
 /// Bytes become visible to readers with [#publish()], once per turn of the loop, so one socket write covers many commands.
@@ -510,8 +511,9 @@ public final class ReplicationLog implements AutoCloseable {
         }
     }
 
-    /// Readers get nothing beyond what is published. For a node that ends in the middle of its work: the rest may be half a
-    /// command or half a transaction, and no client was told of it.
+    /// Readers get nothing beyond what is published. For a node that ends in the middle of its
+    /// work: the rest may be half a command or half a transaction, and no client got a reply for
+    /// it.
     public void abandon() {
         abandoned = true;
         active = false;

@@ -6,10 +6,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out the size of a data set by writing all of it to a temporary file before it is sent. Needed for replicas that do not
-/// understand an end mark, and with `repl-diskless-sync no`.
+/// Determines the size of a data set by writing all of it to a temporary file before it is sent.
+/// Needed for replicas that do not understand an end mark, and with `repl-diskless-sync no`.
 ///
-/// Thread: the node's loop. Memory: a few megabytes on their way to or from the file.
+/// Thread: the node's loop. Memory: a few megabytes in transit to or from the file.
 final class SnapshotSpool implements SnapshotSource {
     private static final int READ_BYTES = 256 << 10;
 

@@ -96,10 +96,11 @@ public final class ReplyWriter {
     /// From how many bytes a reply is dropped; 0 when it never is.
     private long droppedFromBytes;
 
-    /// Whether a reply is being written to a buffer that is overwritten again and again, because there was no room for it.
+    /// Whether a reply is being written to a buffer that is overwritten repeatedly, because there
+    /// was no room for it.
     private boolean dropping;
 
-    /// For replies that are short, or that nobody reads.
+    /// For replies that are short, or that are discarded.
     public ReplyWriter(ByteBufAllocator allocator) {
         this(allocator, (_, _) -> {});
     }

@@ -165,8 +165,9 @@ public final class RequestParser {
         return at;
     }
 
-    /// {@return whether the next argument is the payload of a RESTORE} It holds a whole value, which many commands may have
-    /// built. So only the limit of a request applies to it, or such a key could not move to another node.
+    /// {@return whether the next argument is the payload of a RESTORE} It holds a whole value,
+    /// which many commands may have built. So only the limit of a request applies to it, or such a
+    /// key could not be migrated to another node.
     private boolean isPayload(Requests requests, int position) {
         if (position != PAYLOAD_POSITION || lineValue > PAYLOAD_BYTES_MAX) {
             return false;

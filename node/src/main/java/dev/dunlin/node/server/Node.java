@@ -88,8 +88,8 @@ public final class Node implements AutoCloseable {
     }
 
     private void run() throws IOException, NodesConfException {
-        // The bus considers a loop that does not turn stalled, so the ticks must begin before it
-        // starts.
+        // The bus considers a loop that does not run to be stalled, so the ticks must begin before
+        // it starts.
         Duties duties = new NodeDuties(parts).create();
         parts.loop.everyTick(() -> {
             parts.loop.turn();
@@ -167,20 +167,21 @@ public final class Node implements AutoCloseable {
         return shutDown;
     }
 
-    /// Tells the bus how far replication is, without waiting for the next tick.
+    /// Reports the replication status to the bus, without waiting for the next tick.
     public void reportToCluster() {
         parts.clusterOrders.report();
     }
 
-    /// Begins to end the node's work as SHUTDOWN does. Any thread.
+    /// Starts a shutdown, as SHUTDOWN does. Any thread.
     ///
     /// @param options the directive that has the options for the signal that came
     public void signal(Setting<List<String>> options) {
         parts.shutdown.signal(options);
     }
 
-    /// Waits for the end that [#signal] has begun, however long it takes, because saving the data set may fail for a while. It gives
-    /// up only if the loop has stalled. Any thread but the loop.
+    /// Waits for the shutdown that [#signal] has started, however long it takes, because saving the
+    /// data set may fail for a while. It gives up only if the loop has stalled. Any thread but the
+    /// loop.
     public void awaitDrained() {
         parts.stallWatch.await(shutDown);
     }

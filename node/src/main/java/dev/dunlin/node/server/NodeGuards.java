@@ -15,8 +15,9 @@ import dev.dunlin.node.resp.RespError;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Decides for each command whether it runs, waits or is refused. The checks come in Redis's order: authentication, rights, the owner of
-/// the keys, memory, the disk, the node's role, and whether its data is complete.
+/// Decides for each command whether it runs, waits or is refused. The checks come in Redis's order:
+/// authentication, ACL permissions, slot ownership, memory, the disk, the node's role, and whether
+/// its data is complete.
 ///
 /// Thread: owned by the node's loop.
 final class NodeGuards implements Guards, PrimaryLease {

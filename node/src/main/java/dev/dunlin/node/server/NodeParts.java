@@ -448,7 +448,7 @@ final class NodeParts {
         });
     }
 
-    /// Tries held commands and replies again, because something changed that they may be waiting for.
+    /// Retries held commands and replies, because something changed that they may be waiting for.
     void retryHeld() {
         if (guards.mayServe() || !guards.mayRecover()) {
             stats.leaseWaits.end(loop.steadyMs());

@@ -205,7 +205,7 @@ public final class CheckAof {
 
     /// How much of a file is valid.
     ///
-    /// @param problem what is wrong after that, or null when the file ends there
+    /// @param problem the error that follows, or null when the file ends there
     /// @param timestampAt offset of the first timestamp that is too late, or -1
     private record Extent(long bytes, @Nullable String problem, long timestampAt) {}
 

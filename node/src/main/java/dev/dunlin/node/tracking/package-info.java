@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Client-side caching: remembers which client has read which key, and tells it when the key changes.
+/// Client-side caching: remembers which client has read which key, and notifies it when the key
+/// changes.
 @NullMarked
 package dev.dunlin.node.tracking;
 

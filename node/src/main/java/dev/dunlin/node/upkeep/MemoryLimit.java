@@ -42,7 +42,8 @@ public final class MemoryLimit {
     /// How many steps to take before the clock is read again.
     private static final int STEPS_PER_LOOK = 16;
 
-    /// The part of the region for data that is left for the command that is let in last, and for gaps. A region that is full ends the node.
+    /// The part of the data region that is reserved for the last admitted command, and for
+    /// fragmentation. A full region stops the node.
     private static final int RESERVED_PART = 32;
 
     /// The part of `maxmemory` that migrated keys leave free, because clients' buffers are measured only at each tick.

@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// Does to a node what most clients do. The JVM throws compiled code away when it meets a case that it has not seen, so there is something of
-/// everything: hits and misses, short and long keys, single requests and pipelines, connections that come and go.
+/// Sends a typical client workload to a node. The JVM discards compiled code when it meets a case
+/// that it has not seen, so the workload is varied: hits and misses, short and long keys, single
+/// requests and pipelines, connections that open and close.
 ///
 /// Thread: one owner.
 final class Exercise implements AutoCloseable {

@@ -21,8 +21,9 @@ public final class WarmUp {
     private static final String VARIABLE = "DUNLIN_WARM_UP_MS";
     private static final long BEFORE_START_MS = 1500;
 
-    /// A primary of a cluster waits 2 s for news before it serves. The scratch node must be gone by then, or the first clients wait for it.
-    /// So this time includes the scratch node's own start.
+    /// A primary of a cluster waits 2 s for cluster updates before it serves. The scratch node must
+    /// be gone by then, or the first clients wait for it. So this time includes the scratch node's
+    /// own start.
     private static final long BESIDE_START_MS = 1800;
 
     private static final long MS_MAX = 60_000;
@@ -41,7 +42,7 @@ public final class WarmUp {
                     VARIABLE + " must be a number of milliseconds from 0 to " + MS_MAX);
         }
 
-        // Code that was compiled for other settings would be thrown away at the first request.
+        // Code that was compiled for other settings would be discarded at the first request.
         options =
                 List.of(
                         "--io-transport",
@@ -70,7 +71,7 @@ public final class WarmUp {
         } catch (IOException e) {
             LOG.warn("not warmed up, so the first seconds are slow reason=\"{}\"", e.toString());
         }
-        // Otherwise the first clients wait while all that the start has left is copied.
+        // Otherwise the first clients wait while the objects that survive from startup are copied.
         HeapBudget.collectGarbage();
     }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Gets the JVM to compile a node's code before clients have to wait for it (ADR 15 and 30).
+/// Makes the JVM compile a node's code before clients have to wait for it (ADR 15 and 30).
 ///
-/// Read first: [WarmUp], [Exercise], [Recording].
+/// Read [WarmUp] first, which runs a scratch node at startup; then [Exercise], its workload; then
+/// [Recording], the training run of the launcher.
 @NullMarked
 package dev.dunlin.node.warmup;
 

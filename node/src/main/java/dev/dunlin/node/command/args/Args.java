@@ -19,7 +19,7 @@ import dev.dunlin.node.value.stream.Texts;
 ///
 /// Thread: owned by the node's loop.
 public final class Args implements Requests.Binder, Texts {
-    /// A text is decoded, and often put into lower case or quoted in an error.
+    /// A text argument is decoded, and often converted to lower case or quoted in an error.
     private static final int TEXT_COPIES = 8;
 
     private static final int UNCHECKED_ARGUMENTS = 4096;
@@ -64,7 +64,8 @@ public final class Args implements Requests.Binder, Texts {
         bind(other.addresses, other.lengths, other.offset + first, other.count - first);
     }
 
-    /// Sets the hash and slot of one argument, which the caller has worked out before, so that they are not computed again.
+    /// Sets the hash and slot of one argument, which the caller has computed before, so that they
+    /// are not computed again.
     public void know(int argument, long hash, int slot) {
         knownKey = argument;
         knownHash = hash;
@@ -141,14 +142,14 @@ public final class Args implements Requests.Binder, Texts {
 
     /// {@return the argument as a 64-bit integer}
     ///
-    /// @throws CommandException with the usual error when it is not one
+    /// @throws CommandException with the usual error when the argument is not such an integer
     public long longAt(int argument) {
         return longAt(argument, RespError.NOT_AN_INTEGER);
     }
 
     /// {@return the argument as a 64-bit integer}
     ///
-    /// @throws CommandException with `error` when it is not one
+    /// @throws CommandException with `error` when the argument is not such an integer
     public long longAt(int argument, RespError error) {
         long address = address(argument);
         int length = bytes(argument);
@@ -160,7 +161,7 @@ public final class Args implements Requests.Binder, Texts {
 
     /// {@return the argument as an integer between two bounds, inclusive}
     ///
-    /// @throws CommandException with `error` when it is not one
+    /// @throws CommandException with `error` when the argument is not such an integer
     public int intAt(int argument, int min, int max, RespError error) {
         long value = longAt(argument, error);
         if (value < min || value > max) {
@@ -171,7 +172,7 @@ public final class Args implements Requests.Binder, Texts {
 
     /// {@return the argument as an integer of 32 bits}
     ///
-    /// @throws CommandException with the usual error when it is not one
+    /// @throws CommandException with the usual error when the argument is not such an integer
     public int intAt(int argument) {
         long value = longAt(argument);
         if (value < Integer.MIN_VALUE || value > Integer.MAX_VALUE) {

@@ -413,7 +413,8 @@ public final class ClusterCommands {
 
     private static void setSlot(CommandContext ctx, Args args, ReplyWriter reply) {
         if (ctx.client().fromPrimary()) {
-            // Valkey tells its replicas which slots it opens. We hear of that on the cluster bus.
+            // Valkey tells its replicas which slots it opens. Dunlin learns that on the cluster
+            // bus.
             reply.ok();
             return;
         }

@@ -39,8 +39,8 @@ public final class ReplicationCommands {
             RespError.of("ERR REPLICAOF not allowed while failing over.");
     private static final RespError INVALID_PORT = RespError.of("ERR Invalid master port");
 
-    /// How the log says which slots are moving. Every Redis and Valkey accepts unknown capabilities, in the stream to replicas and in
-    /// files, and ignores them.
+    /// Marks migrating slots in the replication log. Every Redis and Valkey accepts unknown
+    /// capabilities, in the stream to replicas and in files, and ignores them.
     private static final String MOVING_SLOTS = MigratingSlots.NAME + ":";
 
     private ReplicationCommands() {}

@@ -125,7 +125,7 @@ public final class ClientCommands {
         }
     }
 
-    /// What a node does not know, a later version may.
+    /// An unknown value may be valid in a later version.
     private static void capa(CommandContext ctx, Args args, ReplyWriter reply) {
         for (int i = 2; i < args.count(); i++) {
             if (args.is(i, "redirect")) {

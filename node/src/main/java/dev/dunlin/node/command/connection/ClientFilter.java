@@ -50,7 +50,8 @@ final class ClientFilter {
     private final CommandContext ctx;
     private final Args args;
 
-    /// Whether it is CLIENT LIST, where Redis takes every id, and takes everything after ID for one.
+    /// Whether it is CLIENT LIST, where Redis accepts any id, and treats every argument after ID as
+    /// an id.
     private final boolean listing;
 
     private final Map<String, Predicate<Client>> conditions = new HashMap<>();
@@ -135,7 +136,7 @@ final class ClientFilter {
                 : Decimal.isLong(args.address(argument), args.bytes(argument));
     }
 
-    /// @param filter how an error text calls the option
+    /// @param filter the name of the option in error messages
     private Predicate<Client> condition(String name, int argument, String filter) {
         String value = args.text(argument);
         return switch (name) {

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What COMMAND tells about a command besides its row: tips, notes on its keys, and the
+/// What COMMAND reports about a command besides its row: tips, notes on its keys, and the
 /// documentation from which clients make help texts.
 ///
 /// These are facts about Redis's commands and not rules of this node, so they are data: `command-docs.txt` has the replies of a

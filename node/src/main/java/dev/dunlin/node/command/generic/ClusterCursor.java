@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///   source.move.reader     position at `reader`, to which the slot is being moved
 /// ```
 ///
-/// If the move is called off, keys come back, so the owner begins the slot again.
+/// If the migration is cancelled, keys come back, so the owner restarts the scan of the slot.
 ///
 /// @param source fingerprint of the node that gave the position, or of the one that moves the slot
 /// @param move which of the moves of this slot it is, or empty when it is not being moved
@@ -32,7 +32,7 @@ record ClusterCursor(String source, String move, @Nullable String reader, int sl
     private static final String NOBODY = "0";
     private static final int WHO_PARTS = 3;
 
-    /// What is longer was not written by a node of this kind.
+    /// A longer cursor was not written by a Dunlin node.
     private static final int WHO_CHARS_MAX = 64;
 
     /// {@return the beginning of a slot that another node may have}

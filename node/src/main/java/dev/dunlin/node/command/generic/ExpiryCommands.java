@@ -99,7 +99,8 @@ public final class ExpiryCommands {
         }
     }
 
-    /// Sets a key's expiry time, or deletes the key if that time has passed. The caller logs the first, this method the second.
+    /// Sets a key's expiry time, or deletes the key if that time has passed. The caller logs a new
+    /// expiry time; this method logs a deletion.
     private static void expireAt(CommandContext ctx, Args args, int ref, long expireAtMs) {
         if (expireAtMs <= ctx.unixMs() && ctx.services().mayExpire()) {
             ctx.event("del");
@@ -109,8 +110,8 @@ public final class ExpiryCommands {
             }
             return;
         }
-        // A replica may receive a time long ago, and waits for its primary to delete the key. It
-        // must not be stored as a negative number, because -1 stands for no expiry.
+        // A replica may receive an expiry time far in the past, and waits for its primary to delete
+        // the key. The time must not be stored as a negative number, because -1 means no expiry.
         ctx.database().setExpiry(args.slot(1), ref, args.hash(1), Math.max(0, expireAtMs));
         ctx.changed(args, 1);
     }

@@ -25,7 +25,7 @@ import dev.dunlin.node.resp.RespError;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 
-/// DUMP, RESTORE and MIGRATE: moving keys from node to node.
+/// DUMP, RESTORE and MIGRATE: migrating keys between nodes.
 ///
 /// Thread: handlers run on the node's loop and never block; a client that sends MIGRATE waits for the other node's answer.
 public final class MigrationCommands {
@@ -173,7 +173,7 @@ public final class MigrationCommands {
         ctx.services()
                 .migrator()
                 .send(ctx, request, answer -> client.link().endWait(answer::write));
-        // There is nothing to cancel if the client disconnects: the keys are on their way, and no
+        // There is nothing to cancel if the client disconnects: the keys are in transit, and no
         // command may change them until it is known whether they have arrived.
         client.block(() -> {});
     }

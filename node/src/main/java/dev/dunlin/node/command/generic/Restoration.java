@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class Restoration implements UnfinishedWork {
     private static final int PAYLOAD = 3;
 
-    /// So often it begins again because of a snapshot; then it is done in one turn.
+    /// How often it restarts because of a snapshot. After that it is done in one turn.
     private static final int RESTARTS_MAX = 3;
 
     private enum Phase {

@@ -11,8 +11,8 @@ import dev.dunlin.node.value.collection.HashValue;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Changes the expiry times of a hash's fields for one command, and logs the outcome: absolute times, and
-/// HDEL for fields that were deleted.
+/// Changes the field TTLs of a hash for one command, and logs the outcome: absolute expiry times,
+/// and HDEL for fields that were deleted.
 ///
 /// The effects are logged one by one, never as a transaction. A replica that does not know HPEXPIREAT, such as Redis 7.0, reports
 /// an error for that command and continues, but it would reject a whole transaction that contains it.
@@ -43,8 +43,8 @@ final class FieldChanges {
             delete(field);
             return true;
         }
-        // A replica may receive a time long ago, and waits for its primary to delete the field. It
-        // must not be stored as 0, which stands for no expiry.
+        // A replica may receive an expiry time far in the past, and waits for its primary to delete
+        // the field. The time must not be stored as 0, which means no expiry.
         hash.expire(args.address(field), args.bytes(field), Math.max(1, atMs));
         timed.add(args.copy(field));
         return false;

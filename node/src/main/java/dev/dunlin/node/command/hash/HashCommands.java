@@ -24,7 +24,7 @@ import dev.dunlin.node.value.string.LongDouble;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// HSET, HGET and the other commands of hashes. Those about the expiry of fields are in [HashExpiryCommands].
+/// HSET, HGET and the other commands of hashes. Those about field TTLs are in [HashExpiryCommands].
 ///
 /// Thread: handlers run on the node's loop and never block.
 public final class HashCommands {

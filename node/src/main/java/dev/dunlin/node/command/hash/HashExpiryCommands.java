@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// HEXPIRE, HTTL, HPERSIST and the other commands about the expiry of hash fields, and those of Redis 8 that read or set
-/// fields and their expiry together.
+/// HEXPIRE, HTTL, HPERSIST and the other commands about field TTLs, and those of Redis 8 that read
+/// or set fields and their TTLs together.
 ///
 /// Thread: handlers run on the node's loop and never block.
 public final class HashExpiryCommands {

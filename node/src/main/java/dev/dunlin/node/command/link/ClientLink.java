@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 ///
 /// Thread: called on the node's loop.
 public interface ClientLink extends Subscriber.Outlet {
-    /// The link of a client that stands for the node itself: there is no socket.
+    /// The link of a client that represents the node itself: there is no socket.
     ClientLink NONE = new NoLink();
 
     /// {@return the peer's address as `ip:port`}
@@ -23,11 +23,12 @@ public interface ClientLink extends Subscriber.Outlet {
 
     boolean usesUnixSocket();
 
-    /// {@return the socket's file descriptor, or -1 when the transport does not tell it}
+    /// {@return the socket's file descriptor, or -1 when the transport does not expose it}
     int descriptor();
 
-    /// Sends something that is not the reply to the running command, such as a line of MONITOR. It leaves together with the
-    /// replies of this turn. While a batch of commands is running, it is written only after that batch.
+    /// Sends something that is not the reply to the running command, such as a line of MONITOR. It
+    /// is sent together with the replies of this turn. While a batch of commands is running, it is
+    /// written only after that batch.
     @Override
     void send(Consumer<ReplyWriter> reply);
 
@@ -35,8 +36,9 @@ public interface ClientLink extends Subscriber.Outlet {
     /// commands is running, this happens only after that batch.
     void endWait(Consumer<ReplyWriter> reply);
 
-    /// Sends the replies that this client's batch has produced so far. To be called before sending anything that does not go
-    /// through the reply writer, such as the stream to a replica. If the replies may not leave yet, the connection is closed.
+    /// Sends the replies that this client's batch has produced so far. To be called before sending
+    /// anything that does not go through the reply writer, such as the stream to a replica. If the
+    /// replies may not be sent yet, the connection is closed.
     void flushReplies();
 
     /// Runs the commands that came in while the client was blocked.

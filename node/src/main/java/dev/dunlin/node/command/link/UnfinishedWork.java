@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.link;
 
-/// What a command has done so far that takes several turns of the loop; see `CommandRunner.runAgain`.
+/// The progress of a command that takes several turns of the loop; see `CommandRunner.runAgain`.
 ///
 /// Thread: owned by the node's loop.
 public interface UnfinishedWork {

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What is logged for a command: usually the command itself, sometimes a more definite form of it.
+/// What is logged for a command: usually the command itself, sometimes a deterministic form of it.
 ///
 /// `SETEX k 10 v` depends on when it runs, so the log gets `SET k v PXAT <time>` instead. A handler asks for this with
 /// [#instead]. The rewritten commands are the same as in Redis, so that Redis replicas understand them.
@@ -38,7 +38,7 @@ public final class Effects {
     private boolean message;
     private boolean listening;
 
-    /// {@return whether anybody reads the log; if not, handlers need not build rewrites}
+    /// {@return whether the log has a reader; if not, handlers need not build rewrites}
     public boolean listening() {
         return listening;
     }

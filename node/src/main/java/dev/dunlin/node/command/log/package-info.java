@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The way of a write from its handler into the replication log.
+/// The path of a write from its handler into the replication log.
 ///
 /// Read [Effects] first, the commands that are logged for one command; then [LogUnit], which wraps several of them in MULTI and EXEC; then
 /// [LogWriter], which appends them to the log.

@@ -33,7 +33,8 @@ final class FunctionRegistry {
     /// Saves and FUNCTION DUMP copy the texts.
     private static final long TEXT_BYTES_MAX = HeapBudget.queueBytesMax();
 
-    /// What a new library must leave free for running scripts. Nobody knows how much its top level keeps, so the heap is measured.
+    /// What a new library must leave free for running scripts. How much its top level retains is
+    /// unknown, so the heap is measured.
     private static final long FREE_BYTES_MIN = HeapBudget.maxBytes() / 5;
 
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -144,7 +145,7 @@ final class FunctionRegistry {
         try {
             register(loader.load(text, withDeadline, startedNs));
         } catch (CommandException e) {
-            // It came with a file or from the primary, so nobody can be told but the log.
+            // The library came from a file or from the primary, so the error can only be logged.
             LOG.error(
                     "function library cannot be used name={} reason=\"{}\"", name, e.getMessage());
             failed.put(name, text);

@@ -85,7 +85,8 @@ final class LibraryLoader {
                 new Builtin(
                         "register_function",
                         arguments -> {
-                            // A function may keep this one, and call it when the load is over.
+                            // A function may keep a reference to this function, and call it when
+                            // the load is over.
                             if (!loading.get()) {
                                 throw failure(
                                         "redis.register_function can only be called on FUNCTION LOAD command");

@@ -112,7 +112,7 @@ final class RedisLibrary {
 
     private static @Nullable Object call(
             LuaState state, ScriptCalls calls, Arguments arguments, boolean raise) {
-        // A call takes as long as many steps of the language.
+        // A call counts as many Lua steps.
         state.steps(20);
         Object result = state.onScriptThread(() -> calls.call(arguments.all()));
         if (!(result instanceof RespError error)) {

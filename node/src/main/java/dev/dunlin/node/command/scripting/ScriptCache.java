@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The scripts that a node knows, by their SHA-1.
 ///
-/// Those that came with EVAL are evicted when there are too many or their texts take too much memory, because some clients send a new text with each call. Those of
-/// SCRIPT LOAD stay until SCRIPT FLUSH. Only the last ones used stay compiled.
+/// Scripts from EVAL are evicted when there are too many or their texts take too much memory,
+/// because some clients send a new text with each call. Scripts from SCRIPT LOAD stay until SCRIPT
+/// FLUSH. Only the most recently used scripts stay compiled.
 ///
 /// Thread: owned by the node's loop.
 final class ScriptCache {

@@ -67,7 +67,8 @@ final class ScriptCalls {
     private @Nullable ScriptRun run;
     private @Nullable LuaState state;
 
-    /// Whether the log needs the arguments of an earlier command, so that they have been given away.
+    /// Whether the log needs the arguments of an earlier command, so that their memory has been
+    /// handed over.
     private boolean argumentsKept;
 
     /// @param client sends the commands

@@ -99,7 +99,7 @@ public final class ScriptCommands {
             LuaState environment = state(ctx);
             Script script = bySha1 ? require(args, 1) : add(ctx, args, 1, false);
             LuaFunction code = cache.code(script, known -> compile(ctx, known));
-            // The table of global variables is closed to scripts, but not to us.
+            // The table of global variables is read-only for scripts, but not for the node.
             try {
                 environment.globals.set(
                         KEYS, RedisLibrary.table(environment, args, 3, firstArgument));
@@ -142,7 +142,7 @@ public final class ScriptCommands {
 
     /// {@return how many keys the command names}
     ///
-    /// @throws CommandException when there are fewer arguments, or it is no number
+    /// @throws CommandException when there are fewer arguments, or it is not a number
     static int keyCount(Args args) {
         long keys = args.longAt(2);
         if (keys > args.count() - 3) {

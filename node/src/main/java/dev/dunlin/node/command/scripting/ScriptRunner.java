@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs scripts and functions, one at a time, and watches over the one that is running.
+/// Runs scripts and functions, one at a time, and supervises the one that is running.
 ///
-/// After `busy-reply-threshold`, the other clients are served in between: they are told that the node is busy, and one of them may kill the
-/// script. All code of users runs in [#watch], so a shutdown can always stop it.
+/// After `busy-reply-threshold`, the other clients are served in between: they get a BUSY error,
+/// and one of them may kill the script. All user code runs in [#watch], so a shutdown can always
+/// stop it.
 ///
 /// Thread: owned by the node's loop.
 final class ScriptRunner {
@@ -128,7 +129,7 @@ final class ScriptRunner {
         }
     }
 
-    /// Runs or compiles code of a user. Other clients and a shutdown can stop it.
+    /// Runs or compiles user code. Other clients and a shutdown can stop it.
     ///
     /// @throws CommandException when it was stopped
     /// @throws LuaError when it fails

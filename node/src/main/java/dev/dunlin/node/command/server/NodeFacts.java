@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: owned by the node's loop; lives for one command, or one reading of the metrics.
 public final class NodeFacts implements InfoFacts {
-    /// How many keys are sampled for the average time to live.
+    /// How many keys are sampled for the average TTL.
     private static final int TTL_SAMPLES = 20;
 
     private static final int HZ = 10;
@@ -347,7 +347,7 @@ public final class NodeFacts implements InfoFacts {
         return all;
     }
 
-    /// {@return the average time to live in milliseconds of some keys, spread evenly over all that expire}
+    /// {@return the average TTL in milliseconds of some keys, spread evenly over all that expire}
     private long averageTtlMs(Database database) {
         int count = database.expiringCount();
         int samples = Math.min(count, TTL_SAMPLES);

@@ -144,7 +144,7 @@ final class Sketches {
         return value;
     }
 
-    /// {@return a letter of an argument in lower case, or 0 behind its end}
+    /// {@return a letter of an argument in lower case, or 0 after its end}
     static char letter(Args args, int argument, int index) {
         return index < args.bytes(argument)
                 ? Character.toLowerCase((char) Memory.getByte(args.address(argument) + index))

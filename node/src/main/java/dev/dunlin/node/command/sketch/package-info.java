@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Commands about values that answer approximately: Bloom filters and their like, with the syntax and replies of RedisBloom.
+/// The commands of probabilistic structures, such as Bloom filters, with the syntax and replies of
+/// RedisBloom.
 ///
 /// Start with [dev.dunlin.node.command.sketch.BloomFilterCommands], then
 /// [dev.dunlin.node.command.sketch.Sketches] and [dev.dunlin.node.keyspace.SketchType].

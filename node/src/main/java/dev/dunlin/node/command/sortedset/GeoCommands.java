@@ -25,7 +25,8 @@ import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
 
-/// GEOADD and the other commands about places. A place is a member of a sorted set, and its score is its geohash.
+/// GEOADD and the other geo commands. A position is a member of a sorted set, and its score is its
+/// geohash.
 ///
 /// Thread: handlers run on the node's loop and never block.
 public final class GeoCommands {
@@ -33,8 +34,8 @@ public final class GeoCommands {
     private static final String BASE32 = "0123456789bcdefghjkmnpqrstuvwxyz";
     private static final int BASE32_BITS = 5;
 
-    /// Length of a standard geohash in characters. The 52 bits of a place determine only the first
-    /// ten, and the last is always `0`.
+    /// Length of a standard geohash in characters. The 52 bits of a position determine only the
+    /// first ten, and the last is always `0`.
     private static final int HASH_CHARS = 11;
 
     private static final int COORDINATE_DIGITS = 17;
@@ -81,7 +82,7 @@ public final class GeoCommands {
 
     /// {@return the longitude in this argument, after checking it together with the latitude in the next one}
     ///
-    /// @throws CommandException when they are not the coordinates of a place
+    /// @throws CommandException when they are not valid coordinates
     static double longitudeAt(Args args, int argument) {
         double longitude = number(args, argument, RespError.NOT_A_FLOAT);
         double latitude = latitudeAt(args, argument + 1);

@@ -6,7 +6,8 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Counters that INFO shows under `stats`; plain fields, because they are raised on the hot path.
+/// Counters that INFO shows under `stats`; plain fields, because they are incremented on the hot
+/// path.
 ///
 /// Thread: owned by the node's loop.
 public final class KeyspaceStats {
@@ -32,7 +33,7 @@ public final class KeyspaceStats {
     /// When the current defragmentation started, by the monotonic clock; 0 when none is running.
     public long defragSinceNs;
 
-    /// Share of the processor that defragmentation may take now, in percent; 0 when it does not run.
+    /// Share of CPU time that defragmentation may take now, in percent; 0 when it does not run.
     public int defragPercent;
 
     /// Scripts that the node knows, and the bytes of their texts.
@@ -64,7 +65,8 @@ public final class KeyspaceStats {
 
     public long outputOverruns;
 
-    /// Scripts can make up any error, so after this many different ones they are not told apart any more, as in Redis since 7.4.
+    /// Scripts can make up any error, so after this many different ones they are no longer counted
+    /// separately, as in Redis since 7.4.
     private static final int ERRORS_MAX = 128;
 
     private static final String TOO_MANY_ERRORS = "ERRORSTATS_DISABLED";

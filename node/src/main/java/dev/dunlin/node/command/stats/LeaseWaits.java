@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.stats;
 
-/// Periods in which clients had to wait, because a primary was not sure that it still was one.
+/// Periods in which clients had to wait, because a primary had no valid lease.
 ///
 /// Thread: owned by the node's loop.
 public final class LeaseWaits {

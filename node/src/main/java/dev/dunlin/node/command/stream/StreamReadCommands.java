@@ -365,7 +365,7 @@ public final class StreamReadCommands {
 
     /// Replies with entries that the consumer has received but not acknowledged.
     ///
-    /// @return the ids of the entries that were delivered again, if anybody reads the log
+    /// @return the ids of the entries that were delivered again, if the log has a reader
     private static List<byte[]> history(
             CommandContext ctx,
             StreamValue stream,

@@ -245,7 +245,7 @@ final class StreamTrim {
             more = step.size() == stepMax;
             if (more) {
                 next = step.getLast();
-                // Behind the highest id it would begin again.
+                // Incrementing the highest id would wrap around.
                 more = next.increment();
             }
         }

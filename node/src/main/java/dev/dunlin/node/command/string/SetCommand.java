@@ -63,8 +63,8 @@ final class SetCommand {
                 throw new CommandException(RespError.SYNTAX);
             }
         }
-        // Parse the time last: a syntax error anywhere in the command takes
-        // precedence over an invalid time.
+        // Parse the expiry time last: a syntax error anywhere in the command takes precedence over
+        // an invalid expiry time.
         long expireAtMs =
                 unit == 0
                         ? Database.NO_EXPIRY
@@ -107,7 +107,7 @@ final class SetCommand {
         }
     }
 
-    /// Rewrites the command for the log: with an absolute time, and without GET.
+    /// Rewrites the command for the log: with an absolute expiry time, and without GET.
     private static void rewrite(CommandContext ctx, Args args, int options, long expireAtMs) {
         if ((options & (EXPIRES | IFEQ)) != 0) {
             ConditionCommands.log(ctx, args, 1, expireAtMs, (options & KEEPTTL) != 0);

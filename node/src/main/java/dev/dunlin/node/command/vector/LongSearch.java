@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// A VSIM that takes long: it continues in later turns of the loop, so that other clients are served meanwhile. Its own client is
 /// blocked.
 ///
-/// If the set changes, the search begins again, and after [#TRIES] times it no longer stops.
+/// If the set changes, the search restarts. After [#TRIES] tries it runs without pausing.
 ///
 /// Thread: the node's loop.
 final class LongSearch implements ClientWait {

@@ -24,10 +24,10 @@ final class SimilarityCommand {
     private static final int DEFAULT_COUNT = 10;
     private static final int DEFAULT_EFFORT = 100;
 
-    /// Of the elements that a filter looks at, how many for each that is wanted.
+    /// How many elements a filter examines for each requested element.
     private static final int STEPS_PER_RESULT = 100;
 
-    /// Work between two turns of others, in components that are compared.
+    /// The work in one slice, in compared vector components.
     private static final long SLICE_WORK = 60_000;
 
     /// What an element costs besides its components.

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class Compiler {
     private static final int STATIC = ClassFile.ACC_STATIC;
 
-    /// How many arguments a method of its own exists for; see [LuaFunction].
+    /// The largest number of arguments that has a dedicated method; see [LuaFunction].
     private static final int DIRECT_MAX = 3;
 
     private static final MethodTypeDesc CONSTRUCTOR =
@@ -76,7 +76,7 @@ public final class Compiler {
 
     /// Compiles a script. That takes steps and memory of `state`, as running one does.
     ///
-    /// @param name how error messages call it
+    /// @param name the script's name in error messages
     /// @throws LuaError when the text is not valid, or the heap has no room
     public static Chunk compile(byte[] source, String name, LuaState state) {
         state.allocate((long) TEXT_COPIES * source.length);

@@ -5,7 +5,7 @@ import dev.dunlin.node.lua.LuaString;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Something with a value. Lines are those that error messages show.
+/// An expression of the syntax tree. Its line numbers are those that error messages show.
 sealed interface Expression {
     record Nil() implements Expression {}
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Where the type is known to be a number, the code works with a `double`; see [NumberTypes]. Everything else is an object.
 final class ExpressionCode {
-    /// How many arguments [dev.dunlin.node.lua.Ops] has a method of its own for.
+    /// The largest number of arguments for which [dev.dunlin.node.lua.Ops] has a dedicated method.
     private static final int DIRECT_MAX = 3;
 
     /// A constructor with at least this many elements that are all constants is written as one constant.
@@ -273,7 +273,7 @@ final class ExpressionCode {
         }
     }
 
-    /// {@return how error messages call an operand, null when it has no name}
+    /// {@return the name of an operand in error messages, null when it has no name}
     @Nullable String describe(Expression operand) {
         return switch (operand) {
             case Expression.Local(Variable variable) ->
@@ -455,7 +455,7 @@ final class ExpressionCode {
         jump(wanted == (binary.operator() != Expression.Operator.NOT_EQUAL), target);
     }
 
-    /// Compares two numbers on the stack. Nothing is less than, equal to or greater than what is not a number.
+    /// Compares two numbers on the stack. Every ordering or equality test with NaN is false.
     private void jumpIfCompared(Expression.Operator operator, boolean wanted, Label target) {
         switch (operator) {
             case LESS, LESS_OR_EQUAL -> code.dcmpg();

@@ -42,7 +42,7 @@ final class Parser {
 
     /// {@return all functions of a script, the script itself first}
     ///
-    /// @param name how error messages call the script
+    /// @param name the script's name in error messages
     /// @throws LuaError when it is not valid
     static List<FunctionBody> parse(byte[] source, String name, LuaState state) {
         if (source.length > 0 && source[0] == 27) {
@@ -80,7 +80,7 @@ final class Parser {
         lexer.next();
     }
 
-    /// Takes the token that ends what `opening` has begun.
+    /// Consumes the token that closes `opening`.
     private void takeClosing(Token token, Token opening, int line) {
         if (!is(token)) {
             if (line == lexer.line()) {

@@ -194,7 +194,7 @@ final class StatementCode {
         }
     }
 
-    /// Computes values that nobody wants, because they may have effects.
+    /// Evaluates unused values, because they may have side effects.
     private void dropValues(List<Expression> values, int wanted) {
         for (int i = wanted; i < values.size(); i++) {
             expressions.push(values.get(i));

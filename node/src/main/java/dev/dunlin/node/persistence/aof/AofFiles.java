@@ -56,8 +56,9 @@ public final class AofFiles {
 
     // ---- At start ----
 
-    /// Reads the manifest. A single file, as Redis 6 and older write it, becomes the base in a new manifest. When there are files
-    /// without a manifest, their names take its place ([LostManifest]).
+    /// Reads the manifest. A single file, as Redis 6 and older write it, becomes the base in a new
+    /// manifest. When there are files without a manifest, the manifest is rebuilt from their names
+    /// ([LostManifest]).
     ///
     /// @throws ManifestException when it is invalid
     /// @throws IOException when it cannot be read, names a file that is missing, or is missing while it is needed
@@ -133,7 +134,7 @@ public final class AofFiles {
         if (manifest.toLoad().isEmpty()) {
             return;
         }
-        // What was put together from other places must be complete before it moves.
+        // A directory that was assembled from other locations must be complete before it is moved.
         settle();
         Path kept = directory.resolveSibling(directory.getFileName() + ".old");
         for (String name : disk.names(kept)) {
@@ -150,7 +151,8 @@ public final class AofFiles {
         disk.syncDirectory(home);
     }
 
-    /// Begins with a copy of a dump file as the base. A copy, because people replace dump files in place.
+    /// Uses a copy of a dump file as the first base. It must be a copy, because operators replace
+    /// dump files in place.
     ///
     /// @param dump a valid RDB file
     public void beginWith(Path dump) throws IOException {

@@ -322,7 +322,7 @@ public final class AofLog {
 
     /// Stops. Everything logged so far is written and synced in the background.
     ///
-    /// @return completes when the files are closed, with what went wrong or an empty text
+    /// @return completes when the files are closed, with an error message or an empty string
     public CompletableFuture<String> stop() {
         stopped = true;
         feed.noteEnd();

@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
 /// what a client gets a reply to survives the end of the process. If such a write takes too long, everything goes
 /// through the thread for a while.
 ///
-/// Everything that arrives while the thread is busy goes to disk together, so that with `always` one sync serves the writes
-/// of many turns of the loop. What has failed is tried again every [#RETRY_MS]. Until it succeeds, unwritten batches stay
-/// in memory and jobs fail.
+/// Everything that arrives while the thread is busy goes to disk together, so that with `always`
+/// one sync serves the writes of many turns of the loop. What has failed is retried every
+/// [#RETRY_MS]. Until it succeeds, unwritten batches stay in memory and jobs fail.
 ///
 /// Thread: its own. The files and the appender belong to the thread that has set `busy`: this one, or the loop during a direct
 /// write. The other methods are for the loop; what they return may be slightly out of date, but never goes backwards. The thread
@@ -198,7 +198,7 @@ final class AofWriter implements AutoCloseable {
 
     /// Runs `job` after everything that was added before is in the file. If that cannot be written, the job is not run.
     ///
-    /// @param onDone called on the writer's thread, with how it went
+    /// @param onDone called on the writer's thread, with the result
     void perform(Job job, AofLog.Done onDone) {
         hand(new Item.Work(job, onDone));
     }
@@ -229,7 +229,7 @@ final class AofWriter implements AutoCloseable {
 
     /// Writes and syncs what is left, and ends the thread.
     ///
-    /// @return completes when the files are closed, with what went wrong or an empty text
+    /// @return completes when the files are closed, with an error message or an empty string
     CompletableFuture<String> stop() {
         hand(new Item.Stop());
         return end.copy();

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 /// Decides when writes are synced with `everysec`: half a second after the oldest of them was passed to the writer, whether it
 /// was written at once or had to wait for a running sync.
 ///
-/// A power loss takes the writes of this delay, and of the time that the disk needs for a sync. So the disk has the
-/// other half of the second.
+/// A power failure loses the writes of this delay, and of the time that the disk needs for a sync.
+/// So the disk has the other half of the second.
 ///
 /// Pure: the caller passes in times in nanoseconds, of any clock. Thread: its owner's.
 final class SyncSchedule {

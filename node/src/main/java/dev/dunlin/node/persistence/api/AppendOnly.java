@@ -11,7 +11,8 @@ public interface AppendOnly {
     /// The answer to a request for a rewrite.
     enum Rewrite {
         STARTED,
-        /// It begins after what is in its way: the current transaction, another snapshot, or the first base file.
+        /// The rewrite starts after the work that blocks it: the current transaction, another
+        /// snapshot, or the first base file.
         SCHEDULED,
         IN_PROGRESS
     }

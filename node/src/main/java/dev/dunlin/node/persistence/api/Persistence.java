@@ -50,7 +50,7 @@ public interface Persistence {
         NOT_LOADED
     }
 
-    /// DEBUG RELOAD: saves and loads the data set, and holds up the loop until that is done.
+    /// DEBUG RELOAD: saves and loads the data set, and blocks the loop until that is done.
     ///
     /// @param save whether the file is written first
     /// @param flush whether the data in memory is deleted before the file is loaded

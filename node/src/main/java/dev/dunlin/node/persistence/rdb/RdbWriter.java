@@ -31,7 +31,8 @@ public final class RdbWriter implements AutoCloseable {
     /// The version that is written.
     public static final int VERSION = 10;
 
-    /// The version of data with [RdbType#HASH_METADATA]. An older server then refuses it by its version, and does not take it for damaged.
+    /// The version of data with [RdbType#HASH_METADATA]. An older server then refuses it by its
+    /// version, and does not report it as corrupt.
     static final int VERSION_WITH_FIELD_TTLS = 12;
 
     /// What follows the end record of the file.
@@ -131,7 +132,7 @@ public final class RdbWriter implements AutoCloseable {
         out.writeCharSequence(String.format(Locale.ROOT, "REDIS%04d", version), ISO_8859_1);
     }
 
-    /// Writes a fact about the file; names and values are one byte per char.
+    /// Writes an auxiliary field; names and values are one byte per char.
     public void aux(String name, String value) {
         out.writeByte(RdbOpcode.AUX);
         text(name);

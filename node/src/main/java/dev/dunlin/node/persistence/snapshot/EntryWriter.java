@@ -123,8 +123,9 @@ public final class EntryWriter {
         values.length(out, parts(entry));
     }
 
-    /// {@return what one must know of an entry to write its elements: the bytes of a vector, or the time relative to which the
-    /// expiry times of fields are written, [TimedHash#NEVER] when they are not}
+    /// {@return the context needed to write an entry's elements: the bytes of a vector, or the time
+    /// relative to which the expiry times of fields are written, [TimedHash#NEVER] when they are
+    /// not}
     long elementForm(long entry) {
         if (Entry.kind(entry) == ValueKind.VECTOR_SET) {
             return VectorLayout.vectorBytes(Entry.value(entry));

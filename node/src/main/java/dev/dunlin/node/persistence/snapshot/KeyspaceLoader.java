@@ -148,8 +148,8 @@ public final class KeyspaceLoader {
         return makesWay(database, slot, key, keyBytes, hash);
     }
 
-    /// If the data has a replication history, replicas may continue from it. They must be told of every deleted key, so expired
-    /// keys are loaded, and deleted later.
+    /// If the data has a replication history, replicas may continue from it. They must be notified
+    /// of every deleted key, so expired keys are loaded, and deleted later.
     private boolean isExpired(long expireAtMs) {
         return expireAtMs != RdbRecord.Entry.NEVER
                 && expireAtMs < expiredBeforeMs

@@ -189,7 +189,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
 
     @Override
     public void onMore(Runnable callback) {
-        // Never needed, because there is always more until the end.
+        // The callback is never needed, because more bytes are always available until the end.
     }
 
     @Override
@@ -532,8 +532,8 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
 
     @Override
     public void beforeDataSetGoes() {
-        // Finishing would mean keeping the whole dropped data set in memory
-        // for a file that nobody needs.
+        // Finishing would mean keeping the whole dropped data set in memory for a file that is not
+        // needed.
         fail("the data set was emptied");
     }
 

@@ -18,8 +18,8 @@ import io.netty.buffer.PooledByteBufAllocator;
 
 /// Writes the DUMP payload of a value a slice at a time, so that a long one does not hold up the loop.
 ///
-/// The value may move in memory between two slices, so each of them is given its entry anew. It must not change; [#fits] notices fields
-/// that have expired.
+/// The value may move in memory between two slices, so each of them is given its entry again. It
+/// must not change; [#fits] notices fields that have expired.
 ///
 /// Thread: owned by the node's loop.
 public final class SlicedDump {
@@ -213,7 +213,8 @@ public final class SlicedDump {
         for (long passed = 0; passed < position; passed++) {
             node = chains.next(node);
         }
-        // Nodes may move, so the place is found anew. Slices grow with the way there.
+        // Nodes may move, so the position is searched for again. Slices grow with the length of
+        // that search.
         long workMax = SLICE_BYTES + position * ELEMENT_BYTES;
         for (; node != Allocator.NULL && work < workMax; node = chains.next(node)) {
             writer.node(encoder, out, kind, node);

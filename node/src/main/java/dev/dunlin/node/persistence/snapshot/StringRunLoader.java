@@ -12,8 +12,8 @@ import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.persistence.rdb.RdbRecord;
 import dev.dunlin.node.persistence.rdb.StringRun;
 
-/// Adds runs of short strings to the keyspace, in groups. First the table's buckets for the whole group are brought into the
-/// processor's cache ([KeysAhead]), then the keys are added.
+/// Adds runs of short strings to the keyspace, in groups. First the table's buckets for the whole
+/// group are prefetched into the CPU cache ([KeysAhead]), then the keys are added.
 ///
 /// Thread: owned by the node's loop.
 final class StringRunLoader {

@@ -24,19 +24,20 @@ import java.util.random.RandomGenerator;
 /// large   entry | ... | key | u32 root -> table of entries: field -> value       in no order
 /// ```
 ///
-/// A flyweight: `open` one hash, use it, open the next; no Java objects are allocated. A hash that outgrows the limits of the
-/// small layout becomes large, and stays large. Once any of its fields has been given an expiry, it has the layout that
-/// [TimedHash] describes; the code for that is in [FieldTimes]. Every change goes through the [Database], so that a running
-/// snapshot sees the old state first.
+/// A flyweight: `open` one hash, use it, open the next; no Java objects are allocated. A hash that
+/// outgrows the limits of the small layout becomes large, and stays large. Once any of its fields
+/// has been given a TTL, it has the layout that [TimedHash] describes; the code for that is in
+/// [FieldTimes]. Every change goes through the [Database], so that a running snapshot sees the old
+/// state first.
 ///
-/// After [#find] and [#random], and inside a visitor, the hash shows one pair: its field and value as ranges of native memory,
-/// which are valid until something is changed or another pair is shown. Expired fields are hidden if the caller has said what
-/// time it is ([#seenAt]).
+/// After [#find] and [#random], and inside a visitor, the hash shows one pair: its field and value
+/// as ranges of native memory, which are valid until something is changed or another pair is shown.
+/// Expired fields are hidden if the caller has passed in the current time ([#seenAt]).
 ///
 /// Thread: owned by the node's loop.
 public final class HashValue extends OpenValue<HashValue> {
 
-    /// The time of a field that does not expire.
+    /// The expiry time of a field that does not expire.
     public static final long NO_TIME = 0;
 
     private static final int DIGITS_BYTES = 24;
@@ -138,7 +139,7 @@ public final class HashValue extends OpenValue<HashValue> {
         return kind == ValueKind.HASH_LISTPACK || kind == ValueKind.HASH_LISTPACK_TIMED;
     }
 
-    /// {@return whether any of its fields has ever been given an expiry}
+    /// {@return whether any of its fields has ever been given a TTL}
     public boolean isTimed() {
         return TimedHash.is(kind());
     }
@@ -313,7 +314,7 @@ public final class HashValue extends OpenValue<HashValue> {
         });
     }
 
-    // Changing; the hash must have been opened for it
+    // Changes; the hash must have been opened for writing
 
     /// Sets a field and removes its expiry.
     ///
@@ -333,7 +334,7 @@ public final class HashValue extends OpenValue<HashValue> {
         return put(true);
     }
 
-    /// Sets a field to the text of an integer and keeps its expiry.
+    /// Sets a field to the text of an integer and keeps its TTL.
     ///
     /// @return whether it is new
     public boolean putInteger(long field, int bytes, long value) {
@@ -526,7 +527,7 @@ public final class HashValue extends OpenValue<HashValue> {
         return timed && endPackedTime(at, keepTime);
     }
 
-    /// Removes the expiry of a field that was set, if it had one and should not keep it.
+    /// Removes the TTL of a field that was set, if it had one and should not keep it.
     ///
     /// @return whether the field had already expired, so that it counts as new
     private boolean endPackedTime(int field, boolean keepTime) {

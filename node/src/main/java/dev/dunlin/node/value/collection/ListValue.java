@@ -209,7 +209,7 @@ public final class ListValue extends OpenValue<ListValue> {
                 : Listpack.matches(listpack, element, wanted);
     }
 
-    // Changing; the list must have been opened for it
+    // Changes; the list must have been opened for writing
 
     /// {@return bytes that an element will take in a listpack}
     public int entryBytes(long text, int bytes) {

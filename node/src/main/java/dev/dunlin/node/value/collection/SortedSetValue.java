@@ -325,8 +325,9 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
         }
     }
 
-    /// Elements are scattered in memory, so the headers of a whole group are read first. These loads do not depend on each other,
-    /// so the processor waits for memory once per group and not once per element.
+    /// Elements are scattered in memory, so the headers of a whole group are read first. These
+    /// loads do not depend on each other, so the CPU waits for memory once per group and not once
+    /// per element.
     private void walkTree(int rank, int elements, boolean backwards, ElementVisitor to) {
         long at = trees.at(tree(), rank);
         int group;

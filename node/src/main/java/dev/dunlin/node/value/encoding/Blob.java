@@ -99,7 +99,8 @@ public final class Blob {
         }
     }
 
-    /// {@return what `use` makes of the address of the bytes, which are copied to native memory for it if necessary}
+    /// {@return the result of `use` for the address of the bytes, which are copied to native memory
+    /// for it if necessary}
     public <T> T withAddress(Allocator allocator, LongFunction<T> use) {
         if (memory != null) {
             return use.apply(address());

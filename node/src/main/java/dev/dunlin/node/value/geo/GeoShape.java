@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.geo;
 
-/// A circle or a box around a place, and the ranges of place numbers that may lie in it.
+/// A circle or a box around a position, and the ranges of geohashes that may lie in it.
 ///
 /// @param widthMeters width of the box, or radius of the circle
 /// @param heightMeters height of the box, or radius of the circle
@@ -11,7 +11,7 @@ public record GeoShape(
         boolean circle,
         double widthMeters,
         double heightMeters) {
-    /// What [#distance] returns for a place that is outside.
+    /// What [#distance] returns for a position that is outside.
     public static final double OUTSIDE = -1;
 
     /// Steps to the nine boxes, in the order in which Redis searches them: east, north.
@@ -28,7 +28,7 @@ public record GeoShape(
         boolean visit(long from, long to);
     }
 
-    /// {@return metres from the centre to a place, or [#OUTSIDE]}
+    /// {@return metres from the centre to a position, or [#OUTSIDE]}
     public double distance(double otherLongitude, double otherLatitude) {
         if (circle) {
             double distance = Geohash.distance(longitude, latitude, otherLongitude, otherLatitude);
@@ -42,7 +42,7 @@ public record GeoShape(
         return Geohash.distance(longitude, latitude, otherLongitude, otherLatitude);
     }
 
-    /// Visits the ranges of all boxes that may contain places in this shape.
+    /// Visits the ranges of all boxes that may contain positions in this shape.
     public void forEachRange(RangeVisitor visitor) {
         double halfHeight = circle ? heightMeters : heightMeters / 2;
         double halfWidth = circle ? widthMeters : widthMeters / 2;

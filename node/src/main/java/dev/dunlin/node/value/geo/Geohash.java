@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.geo;
 
-/// Places on the earth as 52-bit numbers, and distances between them. Constants and the order of operations are those of Redis,
-/// so that results are the same to the last digit.
+/// Positions on the earth as 52-bit geohashes, and distances between them. Constants and the order
+/// of operations are those of Redis, so that results are the same to the last digit.
 ///
 /// ```
 /// bit  51 50 49 48 ...   1 0        the square is halved again and again: by longitude, by latitude, by longitude ...
 ///      lon lat lon lat   lon lat    places near each other mostly have numbers near each other
 /// ```
 ///
-/// A box is identified by a number with fewer bits. It contains all places whose numbers begin with these bits.
+/// A box is identified by a geohash with fewer bits. It contains all positions whose geohashes
+/// begin with these bits.
 ///
 /// Thread: stateless.
 public final class Geohash {
-    /// Halvings of each coordinate in a place's number.
+    /// Halvings of each coordinate in a position's geohash.
     public static final int STEPS = 26;
 
     public static final double LONGITUDE_MAX = 180;
@@ -30,7 +31,7 @@ public final class Geohash {
 
     private Geohash() {}
 
-    /// {@return the number of the box of `steps` halvings that a place is in}
+    /// {@return the geohash of the box of `steps` halvings that a position is in}
     public static long encode(double longitude, double latitude, int steps) {
         return encode(longitude, latitude, LATITUDE_MAX, steps);
     }
@@ -103,7 +104,7 @@ public final class Geohash {
         return (moved & (EVEN_BITS >>> (64 - steps * 2))) | (bits & ODD_BITS);
     }
 
-    /// {@return metres between two places, on a sphere}
+    /// {@return metres between two positions, on a sphere}
     public static double distance(
             double longitude, double latitude, double otherLongitude, double otherLatitude) {
         double v = Trigonometry.sin((radians(otherLongitude) - radians(longitude)) / 2);

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A scaling Bloom filter: a set that may believe to contain what nobody has added.
+/// A scaling Bloom filter: a set whose membership test can have false positives.
 ///
 /// It is a chain of plain filters. When the last one is full, another one is added that is `growth` times as large and has half
 /// the error rate, so the error rates of all filters together stay below what was asked for:
@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// filter: | capacity | error rate | hashes | bits per item | bits | log2 of bits or 0 | bytes | bytes... | items |
 /// ```
 ///
-/// Sizes, hash functions and bit positions are those of RedisBloom, so that either can go on with a filter of the other.
+/// Sizes, hash functions and bit positions are those of RedisBloom, so that each can load and
+/// extend the other's filters.
 ///
 /// Limits: [SketchValue#BYTES_MAX] for the whole chain.
 ///
@@ -380,7 +381,8 @@ public final class BloomFilter extends SketchValue {
         Memory.copy(from, address, bytes);
     }
 
-    /// {@return whether the fields of a value from elsewhere fit together, so that no bit is outside of it}
+    /// {@return whether the fields of a value from an external source are consistent, so that no
+    /// bit is outside of it}
     public static boolean isValid(ByteBuffer in) {
         long filters = in.getLong(FIRST + 8 * FILTERS);
         long options = in.getLong(FIRST + 8 * OPTIONS);

@@ -184,7 +184,8 @@ public final class HyperLogLog {
             int bytes = bytes();
             int growth = sparse.growth();
             if (growth <= 0 || bytes + growth <= sparseBytesMax) {
-                // This also tells a running snapshot, so it is called even when there is no growth.
+                // This also notifies a running snapshot, so it is called even when there is no
+                // growth.
                 resize(bytes + Math.max(0, growth));
                 int after = sparse.apply(value(), bytes);
                 if (after != bytes()) {

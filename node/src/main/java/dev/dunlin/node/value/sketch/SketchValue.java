@@ -22,7 +22,7 @@ public abstract class SketchValue {
     /// No value may be longer, as no string may. So each can be dumped, and sent to another node.
     public static final int BYTES_MAX = 512 << 20;
 
-    /// Where the first field is, behind the code of the type.
+    /// Where the first field is, after the type code.
     static final int FIRST = 1;
 
     private final Allocator allocator;

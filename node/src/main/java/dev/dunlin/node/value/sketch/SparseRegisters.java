@@ -158,8 +158,8 @@ final class SparseRegisters {
         int run = 0;
         while (position < bytes) {
             first = Memory.getByte(value + position) & 0xFF;
-            // Branches instead of a table: long runs and values mostly alternate, which the
-            // processor learns to predict.
+            // Branches instead of a table: long runs and values mostly alternate, which the CPU
+            // learns to predict.
             int length = 1;
             if (first >= 0x80) {
                 run = (first & 3) + 1;

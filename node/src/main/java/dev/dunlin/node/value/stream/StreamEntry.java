@@ -12,8 +12,9 @@ import dev.dunlin.node.value.encoding.Pack;
 /// u8 flags | ms | seq | m | field 1 | value 1 ... value m | back length      with fields of its own
 /// ```
 ///
-/// Numbers and texts are elements as in a [Pack]; the back length counts the whole entry. `ms` is the difference from the node's id. So is `seq`
-/// within the node's first millisecond; after that, sequences have begun again, and are small as they are.
+/// Numbers and texts are elements as in a [Pack]; the back length counts the whole entry. `ms` is
+/// the difference from the node's id. So is `seq` within the node's first millisecond; after that,
+/// sequence numbers have restarted, and are small as they are.
 ///
 /// A flyweight: [#read] an entry, or [#set] one in order to write it.
 ///

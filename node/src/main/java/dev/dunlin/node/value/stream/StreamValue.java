@@ -125,7 +125,7 @@ public final class StreamValue extends OpenValue<StreamValue> {
         return idText;
     }
 
-    /// Tells a running snapshot that the stream is about to change.
+    /// Notifies a running snapshot that the stream is about to change.
     void beforeChange() {
         database.beforeChange(ref);
     }

@@ -10,8 +10,8 @@ import dev.dunlin.node.offheap.Memory;
 ///
 /// Thread: one; it keeps its arrays between uses.
 final class VectorDistance {
-    /// With fewer components, sums are added up in the order of Redis, so that scores are the same to the last digit. For more,
-    /// Redis depends on the processor.
+    /// With fewer components, sums are added up in the order of Redis, so that scores are the same
+    /// to the last digit. For more, Redis depends on the CPU.
     private static final int EXACT_MAX = 15;
 
     private int quantization;
@@ -98,7 +98,7 @@ final class VectorDistance {
         return first + second;
     }
 
-    /// Several sums at once let the processor work in parallel.
+    /// Several sums at once let the CPU work in parallel.
     private float product(long vector) {
         float sum0 = 0;
         float sum1 = 0;

@@ -9,8 +9,8 @@ import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.Memory;
 import java.util.Arrays;
 
-/// Finds vectors that are near another one without looking at all of them: a hierarchical navigable small world, after Malkov and
-/// Yashunin (2016).
+/// Finds vectors that are near another one without comparing all of them: a hierarchical navigable
+/// small world (HNSW) graph, after Malkov and Yashunin (2016).
 ///
 /// ```
 /// layer 2        a ----------------- f          few elements, long links
@@ -18,11 +18,13 @@ import java.util.Arrays;
 /// layer 0        a - b - c - d - e - f ---- g   all elements, links to near ones
 /// ```
 ///
-/// A search begins above and goes from element to element, always nearer; what it finds is where it begins one layer below. In
-/// layer 0 it keeps as many candidates as its `effort` says, and the more the better the result.
+/// A search starts in the top layer and moves from element to element, always closer to the query.
+/// The element that it finds is the start in the next lower layer. In layer 0 it keeps `effort`
+/// candidates; more candidates give a better result.
 ///
-/// Links go both ways. An element gets as many as the set's number of links, and room for twice as many in layer 0. When that is
-/// full, a near newcomer replaces the farthest link, unless that leaves somebody with too few.
+/// Links go both ways. An element gets as many as the set's number of links, and room for twice as
+/// many in layer 0. When that is full, a close new element replaces the farthest link, unless that
+/// leaves an element with too few.
 ///
 /// Which elements are in upper layers follows from their ids, so that replicas make the same graph.
 ///
@@ -30,7 +32,7 @@ import java.util.Arrays;
 final class VectorGraph {
     static final int TOP_MAX = 16;
 
-    /// Effort for finding new links for those who lost one.
+    /// Effort for finding new links for elements that lost one.
     private static final int REPAIR_EFFORT = 200;
 
     /// Of the elements that lost the same link, how many following ones each is compared with.
@@ -305,8 +307,8 @@ final class VectorGraph {
         return best[0];
     }
 
-    /// Links elements that have lost a common neighbour, the nearest pairs first. Who stays alone and has few links gets one
-    /// that a search finds.
+    /// Links elements that have lost a common neighbour, the nearest pairs first. An element that
+    /// stays unpaired and has few links gets a link from a search.
     private void reconnect(int[] refs, int layer) {
         long[] pairs = new long[refs.length * Math.min(refs.length, COMPARED_MAX)];
         int count = 0;

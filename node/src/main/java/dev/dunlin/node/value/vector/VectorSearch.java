@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: owned by the node's loop; keeps its memory between searches.
 public final class VectorSearch {
-    /// As many elements at the same distance are put in order.
+    /// At most this many elements at the same distance are sorted.
     private static final int EQUALS_MAX = 64;
 
     private final Allocator allocator;

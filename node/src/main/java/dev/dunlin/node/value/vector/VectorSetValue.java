@@ -26,7 +26,8 @@ public final class VectorSetValue extends OpenValue<VectorSetValue> {
     public static final int LINKS_MIN = 4;
     public static final int LINKS_MAX = 4096;
 
-    /// A search keeps a few more candidates than it was told to. That costs little, and finds more when few are wanted.
+    /// A search keeps a few more candidates than requested. That costs little, and finds more when
+    /// few are wanted.
     private static final int MORE_CANDIDATES = 8;
 
     private final HashIndex index;
