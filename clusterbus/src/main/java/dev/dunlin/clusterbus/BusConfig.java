@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param busPort port to listen on: `cluster-port`, else client port + 10000; what is announced
 ///     may differ
 /// @param bindSource `bind-source-addr`, null when the kernel may choose
-/// @param linkSendBufferBytes `cluster-link-sendbuf-limit`; 0 stands for our default, never for no
-///     limit
+/// @param linkSendBufferBytes `cluster-link-sendbuf-limit`; 0 selects Dunlin's default, and never
+///     means unlimited
 /// @param tls `tls-cluster`: whether the main client port of each node is its TLS port
 /// @param guard authenticates peers
 /// @param engine settings that the cluster's rules depend on

@@ -21,8 +21,9 @@ public interface ClusterHost {
 
     /// {@return how long ago the data loop last finished a turn}
     ///
-    /// An idle loop must still turn now and then (ten times per node timeout is plenty). When this
-    /// exceeds the node timeout, the node stops answering on the bus, so that others take over.
+    /// An idle loop must still run a turn periodically (ten times per node timeout is plenty). When
+    /// this exceeds the node timeout, the node stops answering on the bus, so that others take
+    /// over.
     long millisSinceLastTurn();
 
     /// [ClusterBus#view] has changed.

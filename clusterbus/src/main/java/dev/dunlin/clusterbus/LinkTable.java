@@ -53,8 +53,8 @@ final class LinkTable {
     }
 
     /// {@return inbound links that were opened more than `silenceMs` ago and have carried no
-    /// message since. A node sends one as soon as it connects; a silent link takes up the place of
-    /// one that would}
+    /// message since. A node sends one as soon as it connects; a silent link would use up the limit
+    /// of inbound links}
     List<LinkId> silent(long nowMs, long silenceMs) {
         var silent = new ArrayList<LinkId>();
         entries.forEach((id, entry) -> {

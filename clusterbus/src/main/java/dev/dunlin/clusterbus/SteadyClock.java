@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The clock for everything that takes a while or is due later: Unix time at start plus the time
-/// that has passed since, so that setting the wall clock has no effect. Dates, such as when a key
-/// expires, come from the wall clock.
+/// The clock for durations and deadlines: Unix time at start plus the time that has passed since,
+/// so that setting the wall clock has no effect. Dates, such as when a key expires, come from the
+/// wall clock.
 ///
 /// `System.nanoTime` does not advance while the machine is suspended, but the other nodes carry on.
 /// Where the kernel reports its uptime including suspension (`/proc/uptime`), the time spent

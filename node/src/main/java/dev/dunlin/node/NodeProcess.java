@@ -97,7 +97,8 @@ final class NodeProcess {
                 Node.start(
                         own,
                         () -> {
-                            LOG.error("the node on port {} had to stop, so the process exits", port);
+                            LOG.error(
+                                    "the node on port {} had to stop, so the process exits", port);
                             ended.complete(1);
                         });
         node.offer(() -> follow(node, member, true));

@@ -118,7 +118,7 @@ final class AdminCommands {
             core.table.resetEpochs(core.randomId());
         }
         if (wasReplica) {
-            // Only a primary can tell its files that the keys are gone.
+            // Only a primary can record in its files that the keys are gone.
             core.outbox.host(new Effect.PromoteSelf(core.newStamp()));
             core.outbox.host(new Effect.EmptyDatabase());
         } else {
@@ -194,7 +194,7 @@ final class AdminCommands {
         return CommandResult.OK;
     }
 
-    /// Takes over settings, at start and when they change, and announces to all nodes what they can
+    /// Applies settings, at start and when they change, and announces to all nodes what they can
     /// see of them.
     void configured(EngineConfig config) {
         Node myself = core.myself();

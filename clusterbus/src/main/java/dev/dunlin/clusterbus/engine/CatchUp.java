@@ -33,7 +33,7 @@ final class CatchUp {
     private boolean hasCaughtUp(HostStatus status, Node primary, long nodeTimeoutMs) {
         if (primary.offsetReceivedMs == 0) {
             // The bus has not heard from the primary. A stream that has flowed for a node timeout
-            // must do instead.
+            // counts instead.
             upSinceMs = upSinceMs == NONE ? status.sinceMs() : upSinceMs;
             return status.sinceMs() - upSinceMs >= nodeTimeoutMs;
         }

@@ -5,8 +5,8 @@ import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.List;
 
-/// The CLUSTER subcommands that change or ask the engine's state, with the facts about the data set
-/// that a rule needs.
+/// The CLUSTER subcommands that change or query the engine's state, with the facts about the data
+/// set that a rule needs.
 ///
 /// The caller has checked the form of the arguments (numbers, ranges). A node is given as the
 /// client wrote it, because error texts repeat that.

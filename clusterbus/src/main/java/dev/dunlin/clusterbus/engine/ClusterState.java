@@ -11,7 +11,7 @@ import dev.dunlin.clusterbus.model.Slot;
 /// Legal transitions: `fail -> ok` after the delays below, `ok -> fail` at once. For a replica
 /// there are no delays.
 /// - A restarted primary stays in fail until [EngineConfig#writableDelayMs] has passed: other nodes
-///   may have news for it.
+///   may have a newer configuration.
 /// - It also stays in fail during its [Recovery].
 /// - One that comes back from a minority stays in fail for a node timeout (0.5 to 5 s), for the
 ///   same reason.
@@ -39,8 +39,8 @@ final class ClusterState {
         return health;
     }
 
-    /// Works the state out again if something changed, and in every step while it is `fail` or
-    /// clients wait for the lease.
+    /// Recomputes the state if something changed, and in every step while it is `fail` or clients
+    /// wait for the lease.
     void evaluateIfNeeded(boolean leaseAwaited) {
         if (core.stateStale || !health.ok() || leaseAwaited || anyRecovers) {
             core.stateStale = false;
@@ -124,7 +124,7 @@ final class ClusterState {
         return new ClusterHealth(Reason.OK, assigned, assigned - pfail - fail, pfail, fail, size);
     }
 
-    /// {@return whether a primary that has not failed is of no use to clients all the same}
+    /// {@return whether a primary that has not failed is still unusable for clients}
     private boolean cannotServe(Node node) {
         return node.has(NodeFlags.NOADDR)
                 || (node.recoveringSinceMs != 0

@@ -32,7 +32,7 @@ final class ClusterTable {
 
     private SlotOwners ownersView = SlotOwners.NONE;
 
-    /// Slots whose owner is another one than `ownersView` says.
+    /// Slots whose owner differs from the one in `ownersView`.
     private final BitSet rebound = new BitSet(Slot.COUNT);
 
     final TreeMap<Integer, Node> migrating = new TreeMap<>();

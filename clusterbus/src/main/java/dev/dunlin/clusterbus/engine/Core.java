@@ -16,7 +16,7 @@ final class Core {
     long nowMs;
     HostStatus status = HostStatus.primary(0);
 
-    /// Whether the cluster state has to be worked out again at the end of this step.
+    /// Whether the cluster state has to be recomputed at the end of this step.
     boolean stateStale = true;
 
     /// Whether this is a restarted primary that must not serve yet; see [Recovery].

@@ -5,8 +5,8 @@ import dev.dunlin.clusterbus.model.HistoryStamp;
 
 /// How new the data of a node is, compared with that of the other nodes of its shard.
 ///
-/// Offsets alone do not tell: a former primary may have a high offset in a history that the shard
-/// has left.
+/// Offsets alone are not enough: a former primary may have a high offset in a history that the
+/// shard has left.
 ///
 /// @param epoch that of the [HistoryStamp] of the data
 record DataPosition(long epoch, long offset) {

@@ -10,7 +10,7 @@ import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.PublishBody;
 
-/// What the engine asks of the outside world, to be carried out in the order of the list.
+/// An action that the engine requests, to be carried out in the order of the list.
 ///
 /// Within one step the order is: [Persist] if there is one, [PromoteSelf] or [BeginHistory], the
 /// view, other effects on the data set, links and messages, then deliveries and answers. A view in
@@ -63,7 +63,7 @@ public sealed interface Effect {
     record PauseWrites(long untilMs) implements Effect {}
 
     /// Report ([Event.HostReported]) as soon as replication has reached this offset, not with the
-    /// next tick: a primary holds its writes until then. Nobody waits for it after `untilMs`.
+    /// next tick: a primary holds its writes until then. The report is not needed after `untilMs`.
     record AwaitOffset(long offset, long untilMs) implements Effect {}
 
     /// End the pause.

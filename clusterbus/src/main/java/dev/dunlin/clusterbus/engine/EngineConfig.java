@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param pingIntervalMs longest time between pings to any node, 0 for half the node timeout
 /// @param blacklistTtlSeconds how long a forgotten node is not taken back from gossip
 /// @param manualFailoverTimeoutMs how long CLUSTER FAILOVER may take
-/// @param writableDelayMs how long a restarted primary waits for news before it serves
+/// @param writableDelayMs how long a restarted primary waits for cluster updates before it serves
 public record EngineConfig(
         NodeAddress announced,
         @Nullable String humanNodename,
@@ -88,8 +88,8 @@ public record EngineConfig(
         return primary.shortLease ? leaseMs : Math.max(leaseMs, nodeTimeoutMs / 2);
     }
 
-    /// How long an answered ping lets a primary serve if it has no replica: until the silent others
-    /// count as failed. Nobody can take its place, so nothing that it acknowledges is lost.
+    /// How long an answered ping lets a primary serve if it has no replica: until the silent nodes
+    /// count as failed. No node can replace it, so nothing that it acknowledges is lost.
     long aloneMs() {
         return nodeTimeoutMs + pingIntervalMs;
     }

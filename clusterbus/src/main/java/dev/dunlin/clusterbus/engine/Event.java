@@ -52,12 +52,12 @@ public sealed interface Event {
     /// A client published a message. The host itself delivers it to local subscribers.
     record PublishRequested(boolean sharded, PublishBody body, long nowMs) implements Event {}
 
-    /// How replication stands. Due with every tick, and at once when a replica's offset moves
+    /// The replication status. Due with every tick, and at once when a replica's offset moves
     /// during a manual failover.
     record HostReported(HostStatus status, long nowMs) implements Event {}
 
-    /// Writes are paused, as asked for with [Effect.PauseWrites], and the replication offset stands
-    /// still at `offset`.
+    /// Writes are paused, as asked for with [Effect.PauseWrites], and the replication offset stays
+    /// at `offset`.
     record WritesPaused(long offset, long nowMs) implements Event {}
 
     /// The answer to [Effect.LookUp].
@@ -77,11 +77,11 @@ public sealed interface Event {
     /// Settings were changed at run time.
     record ConfigChanged(EngineConfig config, long nowMs) implements Event {}
 
-    /// The data loop has not turned for longer than the node timeout: the node falls silent so that
-    /// others take over.
+    /// The data loop has not run for longer than the node timeout: the node stops answering on the
+    /// bus, so that a replica takes over.
     record HostStalled(long nowMs) implements Event {}
 
-    /// The data loop turns again, or the host found out that it was frozen: the lease must be
+    /// The data loop has resumed, or the host found out that it was frozen: the lease must be
     /// confirmed again.
     record HostResumed(long nowMs) implements Event {}
 }

@@ -86,7 +86,7 @@ final class GossipRules {
         }
     }
 
-    /// Takes over the names in the extensions. A name that is no longer announced is removed; the
+    /// Applies the names in the extensions. A name that is no longer announced is removed; the
     /// shard id is kept, because older servers never announce one.
     ///
     /// A server that supports extensions but sends none does not know yet that we understand them.

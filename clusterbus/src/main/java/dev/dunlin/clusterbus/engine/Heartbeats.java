@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A complete gossip section has a tenth of the cluster, at least three entries, and all suspected
 /// nodes. Primaries ping each other far more often than Redis nodes do, for their leases, so a node
-/// that got a complete section within half a node timeout gets only the news: suspected nodes, and
-/// those that have just recovered. News spreads as fast as in Redis, and takes no more bandwidth.
+/// that got a complete section within half a node timeout gets only the changes: suspected nodes,
+/// and those that have just recovered. Changes spread as fast as in Redis, and takes no more
+/// bandwidth.
 final class Heartbeats {
     private static final int ENTRIES_MIN = 3;
     private static final int PICKS_PER_ENTRY = 3;
@@ -66,7 +67,7 @@ final class Heartbeats {
 
     /// Answers a PING or MEET on the link that it came in on.
     ///
-    /// @param confirms whether the answer confirms the asker's lease
+    /// @param confirms whether the answer confirms the lease of the node that sent the ping
     void answer(Link link, Node asker, boolean confirms) {
         core.outbox.send(link, new Pong(headers.header(), gossip(asker, !confirms)));
     }

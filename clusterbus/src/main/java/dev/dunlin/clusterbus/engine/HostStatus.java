@@ -5,7 +5,7 @@ import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/// What the data node knows and the engine does not: where replication stands.
+/// What the data node knows and the engine does not: the replication status.
 ///
 /// @param offset replication offset: produced by a primary, processed (not merely received) by a
 ///     replica

@@ -20,7 +20,7 @@ import dev.dunlin.clusterbus.wire.Unknown;
 import dev.dunlin.clusterbus.wire.Update;
 import org.jspecify.annotations.Nullable;
 
-/// Takes a message apart and passes each part to the rule it concerns, in the same order as Redis.
+/// Splits a message and passes each part to the rule it concerns, in the same order as Redis.
 ///
 /// One thing happens later than in Redis: the PONG that answers a PING is composed only after
 /// everything in the PING was applied, because it says whether the sender may serve. Other nodes

@@ -7,11 +7,11 @@ import dev.dunlin.clusterbus.wire.BusHeader;
 /// What a primary promises the other primaries by answering their pings: the counterpart of
 /// [WriteLease].
 ///
-/// An answer confirms the asker's lease for [EngineConfig#leaseMsOf]. During that time we do not
-/// vote for a replacement of the asker, unless it agreed to a manual failover. The answer confirms
-/// nothing if we have voted for a replacement, if the asker has failed, or if another node owns
-/// slots that it claims. To say so, our gossip then contains the asker itself, flagged FAIL. Redis
-/// ignores such an entry about itself.
+/// An answer confirms the lease of the pinging node (the asker) for [EngineConfig#leaseMsOf].
+/// During that time we do not vote for a replacement of the asker, unless it agreed to a manual
+/// failover. The answer confirms nothing if we have voted for a replacement, if the asker has
+/// failed, or if another node owns slots that it claims. To say so, our gossip then contains the
+/// asker itself, flagged FAIL. Redis ignores such an entry about itself.
 final class LeaseGrants {
     private final Core core;
 

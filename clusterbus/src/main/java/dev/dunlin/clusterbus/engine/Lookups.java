@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Finds a node that no longer answers at its old address, by looking up its name.
 ///
 /// In Redis a node that has moved must connect to the others by itself. If all nodes move at once,
-/// none knows another's new address, and the cluster stays down for good. The names that nodes
+/// none knows another's new address, and the cluster stays down permanently. The names that nodes
 /// announce still lead to them, so we look those up.
 ///
 /// Legal transitions: `silent -> asked -> trying -> found`, back to silent when the name has no

@@ -96,7 +96,7 @@ final class Membership {
                         + link.id);
     }
 
-    /// {@return whether the node on `link` uses the id of a member that is well and at another
+    /// {@return whether the node on `link` uses the id of a member that is healthy and at another
     /// address, as happens when a node is started with a copy of another's nodes.conf}
     ///
     /// Redis keeps switching between the two for ever. A member that has really moved no longer
@@ -224,7 +224,7 @@ final class Membership {
         return node;
     }
 
-    /// Takes over a new address. {@return whether it was new}
+    /// Applies a new address. {@return whether it was new}
     boolean moved(Node node, NodeAddress address) {
         if (node.isMyself() || node.address.sameEndpoint(address)) {
             return false;

@@ -27,7 +27,7 @@ final class Node implements Comparable<Node> {
     NodeAddress address;
     @Nullable String humanNodename;
 
-    /// Announced by the node, or else that of its primary, or else made up.
+    /// Announced by the node, or else that of its primary, or else generated.
     ShardId shardId;
 
     final long createdMs;
@@ -60,7 +60,7 @@ final class Node implements Comparable<Node> {
     /// When we last cleared its PFAIL or FAIL.
     long recoveredAtMs;
 
-    /// Opinions of other primaries, by reporter, with the time of the last report.
+    /// Failure reports of other primaries, by reporter, with the time of the last report.
     final TreeMap<NodeId, Long> failureReports = new TreeMap<>();
 
     /// What it has written, or processed if it is a replica, as its last message said.
@@ -274,7 +274,7 @@ final class Node implements Comparable<Node> {
         view = null;
     }
 
-    /// Its message said how far it is.
+    /// Records the replication offset from its message.
     void heardOffset(long newOffset, long nowMs) {
         offset = newOffset;
         offsetReceivedMs = nowMs;

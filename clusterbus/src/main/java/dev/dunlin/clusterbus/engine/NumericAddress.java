@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
-/// Tells numeric addresses from names, without ever asking a resolver.
+/// Distinguishes numeric addresses from names, without ever asking a resolver.
 final class NumericAddress {
     private static final int V4_PARTS = 4;
     private static final int V6_GROUPS_MAX = 8;

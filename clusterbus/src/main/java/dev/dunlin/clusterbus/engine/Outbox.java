@@ -40,7 +40,7 @@ final class Outbox {
 
     private boolean viewStale;
 
-    /// A muted node says nothing at all, as if it were dead.
+    /// A muted node sends no messages, as if it were dead.
     private boolean muted;
 
     /// The table changed in a way that has to be on disk soon.

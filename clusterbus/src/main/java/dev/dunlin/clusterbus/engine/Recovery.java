@@ -12,8 +12,8 @@ import java.util.List;
 /// Its files may be older than the memory of a replica. So it neither serves nor feeds replicas
 /// until it has compared its data with that of every other node of its shard. If a replica is
 /// ahead, the primary declares itself failed, and an ordinary election follows. Once it has heard
-/// from all, it nominates the replica with the newest data, which then stands even if it has
-/// restarted too.
+/// from all, it nominates the replica with the newest data, which then runs for election even if it
+/// has restarted too.
 ///
 /// Legal transitions: `recovering -> primary` when no replica is ahead; `recovering -> replica` by
 /// losing its slots.
@@ -99,8 +99,8 @@ final class Recovery {
                 : one.position().isAheadOf(other.position());
     }
 
-    /// A Dunlin replica that is ahead is waited for as long as it answers. Other servers know no
-    /// nomination, and may never stand.
+    /// A Dunlin replica that is ahead is waited for as long as it answers. Other servers do not
+    /// support nominations, and may never run for election.
     private boolean isGivenUp(Node member) {
         boolean willStand = isAhead(member) && member.history != null;
         long sinceMs = willStand ? member.answeredMs : core.startedMs;
@@ -108,9 +108,9 @@ final class Recovery {
                 > core.config.nodeTimeoutMs() * (member.isGone() ? 1 : SILENT_TIMEOUTS);
     }
 
-    /// Repeats itself, because messages get lost, and other servers clear the failure of a node
-    /// that answers. The replicas are told last: a voter that gets the vote request first still
-    /// stands by the lease that it has confirmed.
+    /// Is repeated, because messages get lost, and other servers clear the failure of a node that
+    /// answers. The replicas are notified last: a voter that gets the vote request first is still
+    /// bound by the lease that it has confirmed.
     private void stepDown(Node newest, boolean nominate) {
         if (core.nowMs < declareMs || (!declared && linkedVoters() < core.table.quorum())) {
             return;

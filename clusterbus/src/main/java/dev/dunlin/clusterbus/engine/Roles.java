@@ -25,7 +25,7 @@ final class Roles {
     }
 
     /// Takes the place of our primary: role, slots and epoch. All this is on disk before other
-    /// nodes are told.
+    /// nodes are notified.
     void promote(long epoch) {
         Node myself = core.myself();
         Node failed = myself.primary;
@@ -59,13 +59,13 @@ final class Roles {
 
     /// Makes this node a replica of `primary`.
     ///
-    /// If our data is that of another shard, it is worth nothing there, and the offset starts at
-    /// zero; with the old offset we could win elections.
+    /// If our data is that of another shard, it is useless there, and the offset starts at zero;
+    /// with the old offset we could win elections.
     void replicate(Node primary) {
         replicate(primary, !ClusterTable.sameShard(core.myself(), primary));
     }
 
-    /// @param fullSync whether our data is worth nothing to a replica of `primary`
+    /// @param fullSync whether our data is useless to a replica of `primary`
     void replicate(Node primary, boolean fullSync) {
         Node myself = core.myself();
         if (fullSync) {

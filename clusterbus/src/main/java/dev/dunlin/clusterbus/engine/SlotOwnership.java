@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// epoch. A slot that its owner stops claiming stays bound to it, so that clients are redirected
 /// somewhere, but any other node can claim it.
 ///
-/// A primary that has been replaced wins only slots that nobody claims. It may have taken others
-/// just before it died, without telling anybody; with them it would stay a primary, and its shard
+/// A primary that has been replaced wins only slots that no node claims. It may have taken others
+/// just before it died, without announcing it; with them it would stay a primary, and its shard
 /// would be split in two (ADR 21). The same holds for one that has restarted, because its replica
 /// may be elected at any moment.
 final class SlotOwnership {
@@ -103,8 +103,8 @@ final class SlotOwnership {
         relinquished.forEach(slot -> table.setClaimed(slot, false));
         followTargetFailover(claimant, slots);
         if (rebound) {
-            // A new epoch is synced where it is learned. Slots that move one by one under
-            // the same epoch are saved as by SETSLOT, which does not wait for the device.
+            // A new epoch is synced where it is learned. Slots that migrate one by one under the
+            // same epoch are saved as by SETSLOT, which does not wait for the device.
             if (wasReplica) {
                 core.outbox.saveAndSync();
             } else {
@@ -121,7 +121,7 @@ final class SlotOwnership {
     /// {@return those of `slots` that a replaced or restarted primary may still win under `epoch`}
     ///
     /// We keep our own under a newer epoch, which tells it so. Without a lease we may not, and give
-    /// way: the majority may have accepted its claim.
+    /// the slots up: the majority may have accepted its claim.
     private SlotSet withoutLateClaims(Node claimant, SlotSet slots, long epoch) {
         Node myself = core.myself();
         var left = SlotSet.builder();
@@ -191,7 +191,7 @@ final class SlotOwnership {
                         && sameShard
                         && head.configEpoch < epoch;
         // One that was away may hear of the new primary of its shard first, and only then that its
-        // other slots had moved to another shard.
+        // other slots had migrated to another shard.
         Node newPrimary =
                 !lost.isEmpty() && head.slotCount() == 0 && !sameShard
                         ? core.table.newPrimaryOf(head)

@@ -67,7 +67,7 @@ final class StateFile {
         return new PersistedState(table.currentEpoch(), table.lastVoteEpoch(), nodes, openSlots);
     }
 
-    /// Rebuilds the table. All times start again now, so nothing that was outstanding before counts
+    /// Rebuilds the table. All timers restart now, so nothing that was outstanding before counts
     /// against a node.
     static ClusterTable load(PersistedState state, RandomGenerator random, long nowMs) {
         PersistedNode me = state.myself();

@@ -78,13 +78,13 @@ final class VoteRules {
         if (incumbent.leasePromised() && !ballot.forced()) {
             return new Vote.Denied(Denial.LEASE_PROMISED);
         }
-        // Gives the winner the time to tell everyone. The same candidate asks again only
-        // if it did not win.
+        // Gives the winner time to announce its result. The same candidate asks again only if it
+        // did not win.
         if (nowMs - incumbent.votedAtMs() < 2 * nodeTimeoutMs
                 && !ballot.candidate().equals(incumbent.votedFor())) {
             return new Vote.Denied(Denial.VOTED_FOR_THIS_SHARD);
         }
-        // Its view of the slots is older than ours: it would take slots that have moved since.
+        // Its view of the slots is older than ours: it would take slots that have migrated since.
         if (ballot.staleClaim()) {
             return new Vote.Denied(Denial.STALE_CLAIM);
         }

@@ -66,7 +66,8 @@ final class Voting {
                                 + header.currentEpoch()
                                 + " reason="
                                 + reason);
-                // The candidate would be refused for ever if nobody told it what it has missed.
+                // The candidate would be refused for ever unless it is sent the update that it has
+                // missed.
                 if (reason == Denial.STALE_CLAIM && newerOwner != null) {
                     ownership.sendUpdate(candidate, newerOwner);
                 }
@@ -78,7 +79,7 @@ final class Voting {
     /// node we voted for, under the epoch of the vote or a later one. The vote has won then, and
     /// cannot win again: if `sender` claims slots later, it has won another election. So we no
     /// longer withhold its lease or make its other replicas wait. Without this, a shard that is
-    /// handed back at once would stand still.
+    /// handed back at once would stall.
     void settle(Node sender, BusHeader header) {
         NodeId votedFor = sender.votedFor;
         if (votedFor != null
@@ -98,7 +99,7 @@ final class Voting {
     }
 
     private Incumbent incumbent(Node primary) {
-        // Our own lease does not stand in the way: voting for our replacement ends it.
+        // Our own lease is no obstacle: voting for our replacement ends it.
         boolean promised = !primary.isMyself() && grants.promisedTo(primary);
         boolean failed = primary.isMyself() ? core.steppingDown : primary.isFailed();
         return new Incumbent(failed, promised, primary.votedAtMs, primary.votedFor);

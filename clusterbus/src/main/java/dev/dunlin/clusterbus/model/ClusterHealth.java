@@ -14,7 +14,8 @@ public record ClusterHealth(
     public enum Reason {
         /// Everything is fine.
         OK,
-        /// This node is a primary that has just started; it waits for news before it serves.
+        /// This node is a primary that has just started; it waits for cluster updates before it
+        /// serves.
         STARTING,
         /// This node is a primary that has restarted. It does not know yet that no replica has
         /// newer data, or it knows that one has.
@@ -24,7 +25,7 @@ public record ClusterHealth(
         /// This node cannot reach a majority of the primaries with slots.
         MINORITY,
         /// This node is a primary that has just regained contact with the majority; it waits for
-        /// news before it serves.
+        /// cluster updates before it serves.
         REJOINING
     }
 

@@ -20,7 +20,7 @@ public record NodeFlags(int bits) {
 
     public static final int MYSELF = 1 << 4;
 
-    /// It is in handshake; its id is still a random one that we made up.
+    /// It is in handshake; its id is still a temporary random one.
     public static final int HANDSHAKE = 1 << 5;
 
     public static final int NOADDR = 1 << 6;

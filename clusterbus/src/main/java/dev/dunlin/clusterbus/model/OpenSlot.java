@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
-/// A slot that is being moved key by key, as its source or its target sees it.
+/// A slot that is being migrated key by key, as its source or its target sees it.
 public sealed interface OpenSlot {
     int slot();
 

@@ -26,8 +26,8 @@ interface Disk {
     /// Replaces `target` with `source` atomically.
     void rename(Path source, Path target) throws IOException;
 
-    /// Gives `file` a second name, `target`, and replaces what has that name. A later rename over
-    /// `file` leaves `target` as it is.
+    /// Creates `target` as a hard link to `file`, and replaces any file of that name. A later
+    /// rename over `file` leaves `target` as it is.
     void link(Path file, Path target) throws IOException;
 
     /// Forces the names in `directory` to the device.

@@ -18,8 +18,8 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Opens keys that have a passphrase. The JDK has all the ciphers, but it reads neither OpenSSL's
-/// traditional format nor PKCS#8 with Triple DES, which `openssl req` writes by default.
+/// Decrypts keys that have a passphrase. The JDK has all the ciphers, but it reads neither
+/// OpenSSL's traditional format nor PKCS#8 with Triple DES, which `openssl req` writes by default.
 final class EncryptedKeys {
     // Object identifiers, from RFC 8018.
     private static final String PBES2 = "2a864886f70d01050d";

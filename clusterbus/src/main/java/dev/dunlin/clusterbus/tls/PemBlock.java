@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What stands between `-----BEGIN label-----` and `-----END label-----` (RFC 7468).
+/// The text between `-----BEGIN label-----` and `-----END label-----` (RFC 7468).
 ///
 /// @param encryption the `DEK-Info` header of a key that is encrypted in OpenSSL's traditional way;
 ///     else empty

@@ -90,7 +90,7 @@ final class PrivateKeys {
                 Der.encode(Der.OCTETS, key));
     }
 
-    /// {@return whether the certificate confirms what the key signs}
+    /// {@return whether the certificate verifies a signature made with the key}
     static boolean belongsTo(PrivateKey key, X509Certificate certificate) {
         try {
             var signature =

@@ -16,7 +16,7 @@ public final class SmallFile {
 
     private SmallFile() {}
 
-    /// {@return the lines that are not blank, without the space around them}
+    /// {@return the lines that are not blank, without leading and trailing whitespace}
     ///
     /// @throws IOException naming the file and what is wrong with it
     public static List<String> lines(Path file) throws IOException {
@@ -35,7 +35,7 @@ public final class SmallFile {
         }
         boolean wide = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
         String text = new String(bytes, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-        // Files that were joined have a byte order mark each.
+        // Files that were concatenated have a byte order mark each.
         return text.replace("\uFEFF", "")
                 .lines()
                 .map(String::strip)

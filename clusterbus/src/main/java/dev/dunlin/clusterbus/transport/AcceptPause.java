@@ -37,7 +37,7 @@ public final class AcceptPause extends ChannelDuplexHandler {
         }
     }
 
-    /// The cause is not passed on, because nobody else can do anything about it.
+    /// The cause is not passed on, because no other handler can act on it.
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         failures++;

@@ -3,7 +3,7 @@ package dev.dunlin.clusterbus.transport;
 
 import dev.dunlin.clusterbus.wire.BusMessage;
 
-/// Is told what happens to one [BusLink], on the bus loop. Must not throw.
+/// Receives the events of one [BusLink], on the bus loop. Must not throw.
 ///
 /// Order: an outbound link starts with exactly one of `onConnected` and `onConnectFailed`; then
 /// messages in the order they were sent; `onClosed` at most once, last, and only if the link was

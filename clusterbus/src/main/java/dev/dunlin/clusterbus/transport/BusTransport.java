@@ -31,7 +31,7 @@ public record BusTransport(
         /// Linux refuses more.
         private static final int SECONDS_MAX = 32_767;
 
-        /// Has the kernel probe a connection that was silent for `seconds`.
+        /// Enables TCP keepalive for a connection that was idle for `seconds`.
         public void set(Channel channel, int seconds) {
             var config = channel.config();
             config.setOption(ChannelOption.SO_KEEPALIVE, true);

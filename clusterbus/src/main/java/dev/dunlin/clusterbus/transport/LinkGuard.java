@@ -7,7 +7,7 @@ import java.net.SocketAddress;
 /// Decides who may be at the other end of a link. Thread: called on the bus loop.
 @FunctionalInterface
 public interface LinkGuard {
-    /// Lets everybody in.
+    /// Accepts every peer.
     LinkGuard NONE = (channel, inbound) -> {};
 
     /// Adds handlers to the empty pipeline of a new link. They must let no frame pass in either

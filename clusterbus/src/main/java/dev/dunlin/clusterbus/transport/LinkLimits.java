@@ -22,8 +22,7 @@ public record LinkLimits(long sendBufferBytes, int inboundLinks, long partialFra
                 SEND_BUFFER_BYTES_DEFAULT, INBOUND_LINKS_DEFAULT, PARTIAL_FRAME_BYTES_DEFAULT);
     }
 
-    /// {@return these limits with `bytes` per send buffer; 0 stands for the default, as in
-    /// redis.conf}
+    /// {@return these limits with `bytes` per send buffer; 0 selects the default, as in redis.conf}
     public LinkLimits withSendBufferBytes(long bytes) {
         return new LinkLimits(
                 bytes == 0 ? SEND_BUFFER_BYTES_DEFAULT : bytes, inboundLinks, partialFrameBytes);

@@ -71,7 +71,7 @@ public final class LinkStats {
         return inboundRefused.sum();
     }
 
-    /// {@return how many links were closed because half frames took too much memory}
+    /// {@return how many links were closed because incomplete frames took too much memory}
     public long partialFramesExceeded() {
         return partialFramesExceeded.sum();
     }

@@ -23,7 +23,7 @@ public final class SystemNames extends InetAddressResolverProvider {
             LookupPolicy.of(LookupPolicy.IPV4 | LookupPolicy.IPV6 | LookupPolicy.IPV4_FIRST);
 
     /// Static because the JVM has only one resolver. Null until the first name is looked up, and
-    /// for good when the JVM was given another provider or a hosts file.
+    /// permanently when the JVM was given another provider or a hosts file.
     private static volatile @Nullable InetAddressResolver builtin;
 
     /// {@return the addresses of `name` now; waits for as long as the machine's resolver does}

@@ -3,7 +3,7 @@ package dev.dunlin.clusterbus.wire;
 
 /// Bits that concern one message, not its sender (`mflags[0]` of the header).
 public record MessageFlags(int bits) {
-    /// The sending primary has paused writes for a manual failover; its offset stands still.
+    /// The sending primary has paused writes for a manual failover; its offset does not advance.
     public static final int PAUSED = 1;
 
     /// In a vote request: vote even though the primary is up. In a FAIL message of a primary about

@@ -11,7 +11,7 @@ public interface Request {
     /// {@return the command's number in the [Catalog]}
     int command();
 
-    /// {@return whether everybody may use the command, as with AUTH}
+    /// {@return whether every user may use the command, as with AUTH}
     boolean isOpenToAll();
 
     boolean hasFirstArgument(String lowerCase);

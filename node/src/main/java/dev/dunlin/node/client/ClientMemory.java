@@ -203,7 +203,8 @@ public final class ClientMemory {
             }
         }
         if (heapWatch.isOverfull()) {
-            // Nobody knows what closing a client frees, so half of what clients take must go.
+            // How much closing a client frees is unknown, so half of the clients' memory must be
+            // released.
             long keptBytes = measure() / 2;
             for (Client client : largestFirst(Client::memoryBytes)) {
                 if (measuredBytes > keptBytes) {

@@ -45,7 +45,8 @@ public final class ClientRegistry {
         return ++lastId;
     }
 
-    /// Sets who is told the names that `tls-auth-clients-user` finds in a client's certificate, before the client's first command.
+    /// Sets the listener for the names that `tls-auth-clients-user` finds in a client's
+    /// certificate, before the client's first command.
     public void onCertified(BiConsumer<Client, List<String>> listener) {
         onCertified = listener;
     }

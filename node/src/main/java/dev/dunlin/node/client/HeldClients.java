@@ -9,8 +9,9 @@ import java.util.Set;
 /// Clients whose next command may not run yet, for example because writes are paused, or because the node must first make
 /// sure that it is still the primary of its slots.
 ///
-/// A held client does not get an error. Its command stays in the receive buffer, together with those that follow, and is tried
-/// again when something has changed. So a short pause costs the client a short wait.
+/// A held client does not get an error. Its command stays in the receive buffer, together with
+/// those that follow, and is retried when something has changed. So a short pause costs the client
+/// a short wait.
 ///
 /// Thread: owned by the node's loop.
 public final class HeldClients {

@@ -145,7 +145,9 @@ public final class RespServer implements AutoCloseable {
         try {
             listen();
         } catch (IOException e) {
-            LOG.warn("cannot apply the new listener settings, keeping the previous ones reason=\"{}\"", e.getMessage());
+            LOG.warn(
+                    "cannot apply the new listener settings, keeping the previous ones reason=\"{}\"",
+                    e.getMessage());
             throw new IllegalArgumentException(refusal, e);
         }
     }

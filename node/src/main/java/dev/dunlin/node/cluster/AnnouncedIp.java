@@ -9,8 +9,9 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Resolves `cluster-announce-ip` when it is a host name. Peers and clients are told the address, because the cluster bus accepts
-/// no name in its place, and because nobody then has to wait for DNS.
+/// Resolves `cluster-announce-ip` when it is a host name. Peers and clients are told the address,
+/// because the cluster bus accepts no name in its place, and because they then do not have to wait
+/// for DNS.
 ///
 /// The name may not exist yet when the node starts, such as that of a Kubernetes Service that was created together with the node,
 /// so the lookup is repeated for a while.
@@ -83,7 +84,8 @@ public final class AnnouncedIp {
                 }
                 if (tries % TRIES_PER_LOG_LINE == 0) {
                     LOG.warn(
-                            "cluster-announce-ip has no address yet, retrying the DNS lookup name={}", announced);
+                            "cluster-announce-ip has no address yet, retrying the DNS lookup name={}",
+                            announced);
                 }
             }
             sleep(announced);

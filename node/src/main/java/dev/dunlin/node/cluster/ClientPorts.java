@@ -3,10 +3,11 @@ package dev.dunlin.node.cluster;
 
 import dev.dunlin.clusterbus.model.NodeAddress;
 
-/// Which of a node's two ports somebody is told: the one of the kind that they are using.
+/// Which of a node's two ports is reported to a client: the TLS port to a TLS client, and the plain
+/// port to any other.
 ///
 /// @param tlsCluster whether the main port of each node is its TLS port
-/// @param tlsClient whether the one who asks uses TLS
+/// @param tlsClient whether the client uses TLS
 public record ClientPorts(boolean tlsCluster, boolean tlsClient) {
     /// {@return the address with the asker's port as its main one}
     NodeAddress of(NodeAddress address) {

@@ -32,7 +32,9 @@ final class MessagesWaiting {
         if (before > 0 && before + size > bytesMax) {
             bytes.addAndGet(-size);
             if (dropped++ == 0) {
-                LOG.warn("messages from other nodes are dropped: the queue is full limit_bytes={}", bytesMax);
+                LOG.warn(
+                        "messages from other nodes are dropped: the queue is full limit_bytes={}",
+                        bytesMax);
             }
             return false;
         }

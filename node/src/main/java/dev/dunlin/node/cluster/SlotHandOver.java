@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class SlotHandOver {
     private static final Logger LOG = LoggerFactory.getLogger(SlotHandOver.class);
 
-    /// How far the hand-over has got.
+    /// The progress of the hand-over.
     public enum End {
         UNDER_WAY,
         HANDED_OVER,

@@ -50,7 +50,7 @@ final class ArgumentRoom {
 
     /// Requires room for all that a command may copy of its arguments. After it has changed something, it is too late to refuse it.
     ///
-    /// @param logged whether anybody reads the log
+    /// @param logged whether the log has a reader
     /// @param remembersKeys whether the node keeps the name of each key that the command writes
     static void require(Command command, Args args, boolean logged, boolean remembersKeys) {
         if (remembersKeys || !STREAMING.contains(command.name())) {

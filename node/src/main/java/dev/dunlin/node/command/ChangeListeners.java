@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// 4. transactions that watch the key ([Watches]);
 /// 5. clients that are blocked on the key ([KeyWaiters]).
 ///
-/// The listeners are fields and not a collection. So a write that nobody listens to costs one test for each, with no virtual call and no
-/// copy of the key. A new listener is added to [#isAnyActive], [#changed], [#changedImplicitly] and [#emptied].
+/// The listeners are fields and not a collection. So a write without listeners costs one test for
+/// each, with no virtual call and no copy of the key. A new listener is added to [#isAnyActive],
+/// [#changed], [#changedImplicitly] and [#emptied].
 ///
 /// Thread: owned by the node's loop.
 public final class ChangeListeners {

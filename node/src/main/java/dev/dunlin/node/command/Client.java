@@ -381,7 +381,8 @@ public final class Client {
         tracker = newTracker;
     }
 
-    /// {@return the id of the client that hears of changed keys for this one; 0 for itself, -1 if nobody does}
+    /// {@return the id of the client that receives this client's invalidation messages; 0 for
+    /// itself, -1 for none}
     public long redirect() {
         Tracker used = tracker;
         if (used == null) {

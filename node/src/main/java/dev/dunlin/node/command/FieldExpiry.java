@@ -113,7 +113,7 @@ public final class FieldExpiry {
 
     /// Removes expired fields that no command uses, beginning with those that expired first.
     ///
-    /// @param log null when nobody reads the log
+    /// @param log null when the log has no reader
     /// @return whether time ran out before all were removed
     static boolean run(
             CommandContext ctx,

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: called on the node's loop, once per command.
 public interface Guards {
-    /// {@return whether the command must wait; then it is tried again later, and nothing else is checked yet}
+    /// {@return whether the command must wait; then it is retried later, and nothing else is
+    /// checked yet}
     boolean mustWait(CommandContext ctx, Client client, Command command, Args args);
 
     /// {@return why the command may not run, or null when it may}

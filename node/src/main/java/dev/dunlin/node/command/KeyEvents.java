@@ -123,7 +123,7 @@ final class KeyEvents {
         on = keyspace || keyevent;
     }
 
-    /// {@return whether anybody may want to know of changes}
+    /// {@return whether a change may have to be published}
     boolean isOn() {
         return on;
     }

@@ -80,9 +80,10 @@ public final class KeyFinder {
                 || (ctx.client().importSource() && ctx.services().importsData());
     }
 
-    /// {@return whether the running command may delete what has expired} A write does so even while a data set is imported: replicas, which
-    /// get the write too, would apply it to the old value. So does a write of a client on a replica, which would change a value that
-    /// nobody can read.
+    /// {@return whether the running command may delete what has expired} A write does so even while
+    /// a data set is imported: replicas, which get the write too, would apply it to the old value.
+    /// So does a write of a client on a replica, which would change a value that no client can
+    /// read.
     boolean mayDeleteExpired() {
         return ctx.services().mayExpire()
                 || (ctx.isWriting()

@@ -34,8 +34,10 @@ public final class KeyWaiters {
     /// What a command waits for.
     ///
     /// @param keys names of the keys; a change of any of them may end the wait
-    /// @param kinds the kinds of value ([dev.dunlin.node.keyspace.ValueKind]) for which the command tries again
-    /// @param alsoWithoutKey whether to try again also when a key is deleted or gets a value of another kind
+    /// @param kinds the kinds of value ([dev.dunlin.node.keyspace.ValueKind]) for which the command
+    ///     is retried
+    /// @param alsoWithoutKey whether to retry also when a key is deleted or gets a value of another
+    ///     kind
     /// @param timeoutMs 0 for no timeout
     /// @param timedOut writes the reply after the timeout
     public record Wish(
@@ -142,7 +144,8 @@ public final class KeyWaiters {
 
     /// Blocks the client of `ctx`, whose command has found nothing.
     ///
-    /// @param command the command to try again; released here if the client was waiting before and this was another try
+    /// @param command the command to retry; released here if the client was waiting before and this
+    ///     was another try
     void await(CommandContext ctx, QueuedCommand command, Wish wish) {
         Client client = ctx.client();
         Waiter again = trying;

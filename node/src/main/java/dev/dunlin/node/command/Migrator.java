@@ -38,6 +38,7 @@ public interface Migrator {
     /// {@return whether any key is being sent}
     boolean isSending();
 
-    /// {@return whether this key is being sent} Nobody may use it until the other node has answered.
+    /// {@return whether this key is being sent} No client may use it until the other node has
+    /// answered.
     boolean isSending(int database, byte[] key);
 }

@@ -48,7 +48,7 @@ public interface NodeServices {
     /// {@return the part that sends keys to other nodes}
     Migrator migrator();
 
-    /// {@return the part that moves slots to and from other nodes}
+    /// {@return the part that migrates slots to and from other nodes}
     SlotMigrations slotMigrations();
 
     /// {@return whether the node can keep a migrated key that it has just built, without evicting}
@@ -80,7 +80,8 @@ public interface NodeServices {
     /// Ends a pause of [#pauseClients].
     void unpauseClients();
 
-    /// {@return the time in milliseconds for durations and deadlines; nobody can set this clock, as they can that of the machine}
+    /// {@return the time in milliseconds for durations and deadlines; unlike the machine's clock,
+    /// this clock cannot be set}
     long steadyMs();
 
     /// {@return the date and time at this instant, by the clock that keys expire by}

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reports commands that fail here although they succeeded where they come from: on the primary that this node follows, or when they
-/// were written to the append-only file. From then on the two data sets may differ, so somebody has to know.
+/// Reports commands that fail here although they succeeded where they come from: on the primary
+/// that this node follows, or when they were written to the append-only file. From then on the two
+/// data sets may differ, so the operator has to know.
 ///
 /// `propagation-error-behavior` says whether the node may go on. Texts are those of Redis.
 ///

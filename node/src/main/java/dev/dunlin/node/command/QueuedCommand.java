@@ -9,7 +9,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 /// A command to be run later, with a copy of its arguments in native memory.
 ///
 /// Thread: owned by the node's loop.
-// The arrays are made for this record, and nobody else keeps them.
+// The arrays are made for this record, and nothing else refers to them.
 @SuppressWarnings("ArrayRecordComponent")
 record QueuedCommand(Command command, long[] addresses, int[] lengths, ByteBuf memory, long bytes) {
     static QueuedCommand copyOf(Command command, Args args) {

@@ -34,15 +34,15 @@ public interface SlotMigrations {
     /// {@return slots that are coming to this node}
     SlotSet coming();
 
-    /// Begins to move slots away, which the caller has checked.
+    /// Starts an outgoing migration of slots that the caller has checked.
     void begin(List<Order> orders);
 
-    /// Stops all moves away from this node that can still be stopped.
+    /// Stops all outgoing migrations that can still be stopped.
     ///
     /// @return false when there was none
     boolean cancel();
 
-    /// {@return all moves that go on, and the latest of those that have ended; the newest first}
+    /// {@return all running migrations, and the latest of those that have ended; the newest first}
     List<SlotMigrationInfo> list();
 
     /// Expects slots from another node, which `client` belongs to. It asks again until no old copies are left.
@@ -64,7 +64,8 @@ public interface SlotMigrations {
     /// Deletes what a migration has left of a slot, because an operator opens it for keys that MIGRATE sends.
     void opened(int slot);
 
-    /// Makes moves away from this node stand still when they have reached a state, so that a test can cause a fault there.
+    /// Pauses outgoing migrations when they have reached a state, so that a test can cause a fault
+    /// there.
     ///
     /// @param state as CLUSTER GETSLOTMIGRATIONS names it; any other word lets them go on
     void haltAt(String state);

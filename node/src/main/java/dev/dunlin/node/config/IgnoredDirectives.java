@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs each directive that somebody has set although it changes nothing, once, with the reason.
+/// Logs each directive that is set but has no effect, once, with the reason.
 ///
 /// Thread: any; the nodes of a process share one.
 public final class IgnoredDirectives {
@@ -14,7 +14,7 @@ public final class IgnoredDirectives {
 
     private final Set<String> named = ConcurrentHashMap.newKeySet();
 
-    /// Looks at the settings of a node that has not started yet, and again after each CONFIG SET.
+    /// Checks the settings of a node that has not started yet, and again after each CONFIG SET.
     public void watch(Settings settings) {
         for (Topic reason : AcceptedDirectives.reasons()) {
             for (Setting<?> setting : reason.settings()) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.heap;
 
-/// The backstop for memory that nobody has counted: finds out whether the heap is close to full, without collecting garbage each time.
+/// The backstop for memory that is not accounted for: finds out whether the heap is close to full,
+/// without collecting garbage each time.
 ///
 /// Thread: owned by the node's loop.
 public final class HeapWatch {

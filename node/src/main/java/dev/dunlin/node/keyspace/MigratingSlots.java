@@ -3,8 +3,9 @@ package dev.dunlin.node.keyspace;
 
 import dev.dunlin.clusterbus.model.SlotSet;
 
-/// The slots that are moved as a whole (CLUSTER MIGRATESLOTS), so that two nodes have their keys. Those of the slot's owner count; the
-/// others are copies, which must be deleted when the migration is over, by whichever node has this data set then.
+/// The slots that are migrated atomically (CLUSTER MIGRATESLOTS), so that two nodes have their
+/// keys. Those of the slot's owner count; the others are copies, which must be deleted when the
+/// migration is over, by whichever node has this data set then.
 ///
 /// That is why the set belongs to the data set. It is in dump files, in the append-only file, and in the stream to replicas.
 ///

@@ -4,7 +4,7 @@ package dev.dunlin.node.keyspace;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.Memory;
 
-/// The layout of a hash's value when its fields may expire, each at a time of its own.
+/// The layout of a hash's value when its fields may expire, each with its own TTL.
 ///
 /// ```
 ///         0             8          12
@@ -17,8 +17,8 @@ import dev.dunlin.node.offheap.Memory;
 /// due: when the first field expires, or NEVER; position: where [TimedHashes] keeps the entry, or NOWHERE
 /// ```
 ///
-/// The heap is an [dev.dunlin.node.offheap.ExpiryHeap] of the table's elements that expire. A hash takes this form when one of
-/// its fields gets an expiry for the first time, and keeps it.
+/// The heap is an [dev.dunlin.node.offheap.ExpiryHeap] of the table's elements that expire. A hash
+/// takes this form when one of its fields gets a TTL for the first time, and keeps it.
 ///
 /// Thread: stateless; entries belong to the node's loop.
 public final class TimedHash {

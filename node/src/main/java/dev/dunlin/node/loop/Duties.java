@@ -7,7 +7,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a node has to do regularly. A duty that fails does not keep the others from being done, and is tried again.
+/// The periodic tasks of a node. A task that fails does not block the others, and is retried.
 ///
 /// A node that cannot do one of its duties any more would look healthy while it no longer saves, expires or replicates. So it ends after
 /// a while, and a replica takes over.

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.loop;
 
-/// Keeps exceptions that escape a task from being swallowed. An event loop only logs them, or keeps them in a future that nobody reads, and the
-/// save or sync that the task was part of would stand still for ever. They go to the thread's handler instead; see [NodeLoop#onBroken].
+/// Keeps exceptions that escape a task from being swallowed. An event loop only logs them, or keeps
+/// them in a future that is never read, and the save or sync that the task was part of would hang
+/// forever. They go to the thread's handler instead; see [NodeLoop#onBroken].
 public final class Failures {
     private Failures() {}
 

@@ -3,7 +3,7 @@ package dev.dunlin.node.lua;
 
 /// Ends a script from outside. Scripts cannot catch it.
 ///
-/// It has no stack trace, because a script's place is of no interest to anybody then.
+/// It has no stack trace, because the position in the script is not reported.
 public final class LuaAbort extends RuntimeException {
     public LuaAbort(String reason) {
         super(reason, null, false, false);

@@ -25,7 +25,7 @@ public final class LuaCoroutine {
 
         record Done(@Nullable Object result) implements Signal {}
 
-        /// The script has ended, so nobody will resume the coroutine again.
+        /// The script has ended, so the coroutine will not be resumed again.
         record GiveUp() implements Signal {}
     }
 
@@ -185,7 +185,7 @@ public final class LuaCoroutine {
         }
     }
 
-    /// Ends the thread of a coroutine that nobody will resume any more.
+    /// Ends the thread of a coroutine that will not be resumed any more.
     void giveUp() {
         if (status == Status.SUSPENDED && thread != null) {
             status = Status.DEAD;

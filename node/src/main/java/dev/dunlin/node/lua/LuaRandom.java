@@ -8,7 +8,7 @@ public final class LuaRandom {
     private static final long MASK = (1L << 48) - 1;
     private static final int SEED_END = 0x330E;
 
-    /// The state before anybody has set a seed.
+    /// The state before a seed is set.
     private long value = 0x1234_ABCD_330EL;
 
     public void seed(int seed) {

@@ -28,7 +28,7 @@ public final class LuaString implements Comparable<LuaString> {
         this.bytes = bytes;
     }
 
-    /// {@return a string of these bytes, which nobody may change any more}
+    /// {@return a string of these bytes, which must not be changed afterwards}
     static LuaString wrap(byte[] bytes) {
         return bytes.length == 0 ? EMPTY : new LuaString(bytes);
     }

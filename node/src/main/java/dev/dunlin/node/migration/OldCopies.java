@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes the keys of slots that were moved when they belong to another node in the end: at the source after a migration, at the target after
-/// one that has failed, or at a replica that takes over from either.
+/// Deletes the keys of slots that were migrated when they belong to another node in the end: at the
+/// source after a migration, at the target after one that has failed, or at a replica that takes
+/// over from either.
 ///
 /// The deletions are logged as DEL, which every replica understands, a slice in each turn of the loop.
 ///
@@ -84,7 +85,7 @@ final class OldCopies {
             if (now.isMine(slot) || keyspace.slotSize(slot) == 0) {
                 settled.add(slot);
             } else if (now.ownerOf(slot) != null) {
-                // If nobody has the slot, perhaps nobody else has these keys any more.
+                // If no node owns the slot, these may be the only copies of its keys.
                 delete(slot, settled);
             }
         }

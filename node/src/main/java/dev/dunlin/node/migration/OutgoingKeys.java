@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The keys of one MIGRATE: which are to be sent next, and what the target has said about the others.
 ///
-/// Nobody says what kind of server the target is. So a hash whose fields expire is offered as Redis writes it, then as Valkey does. The form
-/// that all servers read loses the field TTLs, so it is the last resort only with `rdb-format common`.
+/// The kind of server at the target is unknown. So a hash whose fields expire is offered as Redis
+/// writes it, then as Valkey does. The form that all servers read loses the field TTLs, so it is
+/// the last resort only with `rdb-format common`.
 ///
 /// Thread: owned by the node's loop.
 final class OutgoingKeys {

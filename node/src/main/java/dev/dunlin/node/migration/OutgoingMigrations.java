@@ -112,7 +112,7 @@ final class OutgoingMigrations implements KeyChanges {
                         HeapBudget.queueBytesMax() / 2));
     }
 
-    /// Starts those whose turn has come.
+    /// Starts the waiting migrations that may run now.
     void start() {
         while (running.size() < RUNNING_MAX
                 && !waiting.isEmpty()

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Which keys of leaving slots the target lacks: those that the walk has not reached, and those that have changed since they were sent.
 ///
-/// A long value that changes would be sent in every round, and at last while all clients of the slots wait. So it is put off until the
-/// other keys have caught up. Then only those who write to it wait, from when it is read until the migration ends.
+/// A long value that changes would be sent in every round, and at last while all clients of the
+/// slots wait. So it is deferred until the other keys have caught up. Then only clients that write
+/// to it wait, from when it is read until the migration ends.
 ///
 /// Thread: owned by the node's loop.
 final class SlotCopy {
@@ -55,7 +56,7 @@ final class SlotCopy {
         return changed.size();
     }
 
-    /// {@return the keys that nobody may write to}
+    /// {@return the keys that must not be written}
     Set<KeyName> frozen() {
         return frozen;
     }

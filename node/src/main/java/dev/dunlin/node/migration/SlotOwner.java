@@ -5,12 +5,12 @@ import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 
-/// Who has the slots that two nodes are moving, as one of them sees it.
+/// The owner of the slots in a migration, as its source or its target sees it.
 enum SlotOwner {
     MYSELF,
     /// The other one of the two.
     PARTNER,
-    /// Another node, nobody, or not one node all of them.
+    /// Another node owns the slots, or no node does, or they have different owners.
     OTHER;
 
     static SlotOwner of(ClusterView view, SlotSet slots, NodeId partner) {

@@ -89,7 +89,8 @@ final class CipherRules {
         return chosen;
     }
 
-    /// {@return the suites of TLS 1.2, the preferred one first} A word adds suites; `-` removes them, `!` removes them for good, and `+` moves them to the end.
+    /// {@return the suites of TLS 1.2, the preferred one first} A word adds suites; `-` removes
+    /// them, `!` removes them permanently, and `+` moves them to the end.
     static List<String> suites12(String text) {
         List<Suite> chosen = new ArrayList<>();
         List<Suite> allowed = new ArrayList<>(SUITES_12);

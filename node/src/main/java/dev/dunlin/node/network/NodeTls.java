@@ -69,7 +69,9 @@ final class NodeTls {
         try {
             load();
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("cannot reload TLS, keeping the previous configuration reason=\"{}\"", e.getMessage());
+            LOG.warn(
+                    "cannot reload TLS, keeping the previous configuration reason=\"{}\"",
+                    e.getMessage());
             throw new IllegalArgumentException(
                     "Unable to update TLS configuration. Check server logs.", e);
         }

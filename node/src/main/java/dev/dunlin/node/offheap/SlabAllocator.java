@@ -146,8 +146,8 @@ public final class SlabAllocator extends Allocator {
             retireSlab(slab);
             return;
         }
-        // The last slab of a class stays, so that setting and deleting the same key again and again
-        // does not allocate and free pages each time.
+        // The last slab of a class stays, so that setting and deleting the same key repeatedly does
+        // not allocate and free pages each time.
         if (live == 1 && (partial[sizeClass] != slab || nextPartial[slab] != NONE)) {
             releaseSlab(slab, sizeClass);
         }

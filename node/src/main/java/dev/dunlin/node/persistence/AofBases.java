@@ -111,8 +111,7 @@ public final class AofBases {
         return SnapshotJob.start(
                 snapshots.open(
                         Snapshots.Use.REWRITE,
-                        // Later commands may depend on the times of hash fields, so COMMON will
-                        // not do.
+                        // Later commands may depend on field TTLs, so COMMON will not do.
                         new SnapshotForm(
                                 cut.get().orElse(null),
                                 settings.get(Directives.RDB_COMPRESSION),

@@ -35,7 +35,9 @@ final class UnloadedDump {
                             + " file={}",
                     kept);
         } catch (IOException | UnsupportedOperationException e) {
-            LOG.warn("cannot keep a copy of the dump file that was not loaded reason=\"{}\"", e.toString());
+            LOG.warn(
+                    "cannot keep a copy of the dump file that was not loaded reason=\"{}\"",
+                    e.toString());
         }
     }
 

@@ -33,7 +33,8 @@ final class LogFile {
         } catch (IOException e) {
             if (!failing) {
                 System.err.println(
-                        "Logging to the console until the log file can be written again: " + e.getMessage());
+                        "Logging to the console until the log file can be written again: "
+                                + e.getMessage());
             }
             failing = true;
             System.err.writeBytes(line);

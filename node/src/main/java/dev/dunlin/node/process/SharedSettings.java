@@ -26,7 +26,7 @@ public final class SharedSettings {
     /// Replaced, never changed.
     private volatile Settings current;
 
-    /// @param first what all nodes start with; nobody may change it
+    /// @param first what all nodes start with; it must not be changed
     /// @param obey may refuse a change with [IllegalArgumentException]
     public SharedSettings(Settings first, Consumer<Settings> obey) {
         this.first = first;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the node's loop.
 public final class Failover {
-    /// How far a failover has got.
+    /// The progress of a failover.
     public enum State {
         NONE("no-failover"),
         WAITING_FOR_SYNC("waiting-for-sync"),

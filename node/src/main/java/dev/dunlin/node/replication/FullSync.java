@@ -110,7 +110,7 @@ final class FullSync {
         try {
             proceed();
         } catch (RuntimeException | OutOfMemoryError e) {
-            // Without this, the sync would stand still, and no other could start.
+            // Without this, the sync would stall, and no other could start.
             if (!host.endsNode(e)) {
                 LOG.error("full sync failed", e);
                 closeAll();

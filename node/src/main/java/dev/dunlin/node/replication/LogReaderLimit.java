@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
-/// How far a [LogReader] may fall behind: `client-output-buffer-limit replica <hard> <soft> <soft seconds>`.
+/// How far a [LogReader] may lag: `client-output-buffer-limit replica <hard> <soft> <soft
+/// seconds>`.
 ///
 /// @param hardBytes a reader that is further behind is overrun at once; 0 for no limit. The size of the backlog counts instead if
 ///     it is larger, because that much is kept anyway.

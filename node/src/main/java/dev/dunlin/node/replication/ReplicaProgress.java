@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
-/// What a primary knows about one replica: how far it has got, and when it was last heard from.
+/// What a primary knows about one replica: its replication offset, and when it was last heard from.
 ///
 /// Thread: the node's loop.
 public final class ReplicaProgress {

@@ -11,9 +11,10 @@ package dev.dunlin.node.replication;
 /// following the stream                                                            |                       dropped
 /// ```
 ///
-/// Redis drops a replica that falls too far behind. If clients write faster than the replica can follow, it never gets in sync,
-/// because every attempt ends the same way. Here such clients wait now and then instead. The node keeps more and more while the
-/// data set is being sent and loaded, so writes slow down for that time instead of running at full speed and then stopping.
+/// Redis drops a replica that lags too much. If clients write faster than the replica can follow,
+/// it never gets in sync, because every attempt ends the same way. Here such clients wait
+/// occasionally instead. The node keeps more and more while the data set is being sent and loaded,
+/// so writes slow down for that time instead of running at full speed and then stopping.
 ///
 /// Writes do not wait for a replica that makes no progress.
 final class ReplicaRoom {
@@ -43,8 +44,8 @@ final class ReplicaRoom {
         };
     }
 
-    /// Nobody knows how long loading takes; sending took about as long. So the result grows ever more slowly, and there
-    /// is always some room left.
+    /// How long loading takes is unknown; sending took about as long. So the result grows ever more
+    /// slowly, and there is always some room left.
     private static double loading(ReplicaProgress replica, long steadyMs) {
         double expectedMs = Math.max(1, replica.transferMs());
         double spentMs = Math.max(0, steadyMs - replica.stateSinceMs());

@@ -124,7 +124,9 @@ final class ClusterMembership implements AutoCloseable {
                     }
                 });
             } catch (IOException e) {
-                LOG.error("cannot announce the new address, keeping the previous one reason=\"{}\"", e.getMessage());
+                LOG.error(
+                        "cannot announce the new address, keeping the previous one reason=\"{}\"",
+                        e.getMessage());
             }
         });
     }

@@ -204,8 +204,8 @@ final class ClusterOrders implements ClusterMember.Orders {
         if (slots != served) {
             served = slots;
             pubSub.keepShardChannels(slots::contains);
-            // Who has read a key hears of its changes from its new owner, after having read it
-            // there.
+            // A client that has read a key gets invalidations from the key's new owner, after it
+            // has read the key there.
             tracking.left(key -> !slots.contains(slotOf(key)));
         }
     }

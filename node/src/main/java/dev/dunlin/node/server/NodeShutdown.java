@@ -34,11 +34,12 @@ import org.slf4j.LoggerFactory;
 /// a second. A client may have just read the slot map of a node that did not know the new owner yet. It reads the map again only
 /// after some seconds, and until then it would wait for replies from a node that is gone.
 ///
-/// A node that was told to end by a signal but cannot save keeps serving, as Redis does. It tries again every few seconds,
-/// because a service manager sends the signal only once.
+/// A node that got a shutdown signal but cannot save keeps serving, as Redis does. It retries every
+/// few seconds, because a service manager sends the signal only once.
 ///
-/// A running script keeps the loop from all of this, so it asks [#stopsScript] now and then. If it is stopped after it has written,
-/// the node ends at once and saves nothing, because there is no way to undo half a script.
+/// A running script keeps the loop from all of this, so it asks [#stopsScript] periodically. If it
+/// is stopped after it has written, the node ends at once and saves nothing, because there is no
+/// way to undo half a script.
 ///
 /// Thread: owned by the node's loop, except for [#signal].
 final class NodeShutdown implements Shutdown {
@@ -363,7 +364,7 @@ final class NodeShutdown implements Shutdown {
         stay();
     }
 
-    /// Keeps serving because the node cannot end now. After a signal it tries again later.
+    /// Keeps serving because the node cannot shut down now. After a signal it retries later.
     private void stay() {
         serveOn();
         Setting<List<String>> options = signalOptions;

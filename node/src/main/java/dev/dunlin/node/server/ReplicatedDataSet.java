@@ -185,7 +185,7 @@ final class ReplicatedDataSet implements ReplicationHost {
                 });
     }
 
-    /// Runs the command in `args`, to whose reply nobody listens.
+    /// Runs the command in `args`, and discards its reply.
     ///
     /// @return false if the command has not run, because it would have to wait
     private boolean runUnread(Client client) {
@@ -335,7 +335,10 @@ final class ReplicatedDataSet implements ReplicationHost {
             try {
                 Files.move(rdb, dump, StandardCopyOption.ATOMIC_MOVE);
             } catch (IOException e) {
-                LOG.warn("cannot keep the RDB file received from the primary file={} reason=\"{}\"", dump, e.toString());
+                LOG.warn(
+                        "cannot keep the RDB file received from the primary file={} reason=\"{}\"",
+                        dump,
+                        e.toString());
             }
         };
     }

@@ -66,8 +66,8 @@ public final class ReplicationSettings {
                 : settings.get(Directives.PORT);
     }
 
-    /// {@return how far a replica may fall behind: as far as `client-output-buffer-limit replica` allows, but never further
-    /// than there is memory for the log}
+    /// {@return how far a replica may lag: as far as `client-output-buffer-limit replica` allows,
+    /// but never further than there is memory for the log}
     public static LogReaderLimit limit(BufferLimits.Limit wanted, BufferShares shares) {
         long room = shares.logBytes();
         long hardBytes = wanted.hardBytes() == 0 ? room : Math.min(wanted.hardBytes(), room);

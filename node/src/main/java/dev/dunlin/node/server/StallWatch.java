@@ -45,7 +45,9 @@ final class StallWatch {
             bytes = savedBytes.getAsLong();
             polls = idleMs.getAsLong() > IDLE_MS_MAX && bytes == before ? polls + 1 : 0;
             if (polls == STALLED_POLLS) {
-                LOG.error("exiting without saving: the event loop has stalled ms={}", idleMs.getAsLong());
+                LOG.error(
+                        "exiting without saving: the event loop has stalled ms={}",
+                        idleMs.getAsLong());
                 stalled = true;
             }
         }

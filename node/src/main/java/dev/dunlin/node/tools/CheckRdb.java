@@ -156,7 +156,8 @@ public final class CheckRdb {
                 if (skipped > 0) {
                     say(
                             reader.offset(),
-                            skipped + " keys are empty collections, which are skipped when loading");
+                            skipped
+                                    + " keys are empty collections, which are skipped when loading");
                 }
             }
         }

@@ -9,7 +9,7 @@ import java.util.BitSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Moves slots from one scratch node to another, each time a new one.
+/// Migrates slots from one scratch node to another, each time a new one.
 ///
 /// Thread: one owner.
 final class MigrationExercise implements AutoCloseable {
@@ -30,7 +30,7 @@ final class MigrationExercise implements AutoCloseable {
         this.atTarget = target.connect();
     }
 
-    /// Moves a slot as redis-cli does.
+    /// Migrates a slot as redis-cli does.
     void keyByKey() throws IOException {
         int slot = fillSlot();
         String setSlot = "CLUSTER SETSLOT " + slot;

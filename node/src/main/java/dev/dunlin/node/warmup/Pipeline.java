@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/// Commands that are encoded once and sent again and again, each time for other keys.
+/// Commands that are encoded once and sent repeatedly, each time for other keys.
 ///
 /// Thread: one owner.
 final class Pipeline {

@@ -19,8 +19,9 @@ import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;
 import java.util.List;
 
-/// CLUSTER MIGRATESLOTS, GETSLOTMIGRATIONS and CANCELSLOTMIGRATIONS of Valkey 9, and SYNCSLOTS, by which two nodes move slots between
-/// them. What SYNCSLOTS says is our own, so slots do not move between this node and a Valkey in that way.
+/// CLUSTER MIGRATESLOTS, GETSLOTMIGRATIONS and CANCELSLOTMIGRATIONS of Valkey 9, and SYNCSLOTS, by
+/// which two nodes migrate slots between them. The SYNCSLOTS protocol is Dunlin's own, so slots
+/// cannot migrate between this node and a Valkey in that way.
 ///
 /// `MIGRATESLOTS SLOTSRANGE first last [first last ...] NODE id [SLOTSRANGE ...]`
 ///

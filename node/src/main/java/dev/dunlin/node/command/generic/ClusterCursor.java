@@ -8,11 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Where a CLUSTERSCAN goes on: `who-{tag}-position`, as in Valkey.
 ///
-/// Clients treat it like a key, so it reaches the node that has the slot of the tag. The position is one in the table of that
-/// slot, and means something only to the node that gave it. `who` tells which one that was; any other node begins the slot again.
+/// Clients treat it like a key, so it reaches the node that has the slot of the tag. The position
+/// is one in the table of that slot, and means something only to the node that gave it. `who` tells
+/// which one that was; any other node restarts the scan of the slot.
 ///
-/// A slot that is being moved key by key is read twice: first what its owner still has, then what the other node has. As keys
-/// move only in this direction, none is missed. `who` says how far this has come:
+/// A slot that is being migrated key by key is read twice: first what its owner still has, then
+/// what the other node has. As keys move only in this direction, none is missed. `who` records the
+/// progress:
 ///
 /// ```
 ///   0                      the slot has not been begun
@@ -24,8 +26,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// If the migration is cancelled, keys come back, so the owner restarts the scan of the slot.
 ///
-/// @param source fingerprint of the node that gave the position, or of the one that moves the slot
-/// @param move which of the moves of this slot it is, or empty when it is not being moved
+/// @param source fingerprint of the node that gave the position, or of the one that migrates the
+///     slot
+/// @param move identifies the migration of this slot, or empty when it is not being migrated
 /// @param reader fingerprint of that node, or empty when it has not begun; null as long as the source is being read
 record ClusterCursor(String source, String move, @Nullable String reader, int slot, long position) {
     private static final RespError INVALID = RespError.of("ERR Invalid cursor");

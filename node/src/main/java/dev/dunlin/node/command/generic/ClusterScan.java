@@ -88,7 +88,8 @@ final class ClusterScan {
                 : read(resumed(cursor), only, options.count(), found);
     }
 
-    /// {@return the cursor with a position that is valid here, and with the move that its slot is in now}
+    /// {@return the cursor with a position that is valid here, and with the migration that its slot
+    /// is in now}
     private ClusterCursor resumed(ClusterCursor cursor) {
         int slot = cursor.slot();
         if (!isServed(slot)) {
@@ -162,13 +163,13 @@ final class ClusterScan {
         return owner != null && primary != null && owner.id().equals(primary.id());
     }
 
-    /// {@return the node to which the slot is being moved, or null}
+    /// {@return the node to which the slot is being migrated, or null}
     private @Nullable NodeView targetOf(int slot) {
         NodeId target = view.migrating().get(slot);
         return target == null ? null : view.node(target);
     }
 
-    /// {@return what tells this move of the slot from others, or an empty text}
+    /// {@return what identifies this migration of the slot, or an empty text}
     private String moveOf(int slot) {
         return targetOf(slot) == null ? "" : Long.toString(member.moveOf(slot));
     }

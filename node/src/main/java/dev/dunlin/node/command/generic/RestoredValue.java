@@ -29,7 +29,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Builds the value of a DUMP payload among the drafts of the keyspace, a slice at a time. Nobody sees it before it is complete.
+/// Builds the value of a DUMP payload among the drafts of the keyspace, a slice at a time. No
+/// client sees it before it is complete.
 ///
 /// Thread: the node's loop.
 final class RestoredValue {
@@ -109,7 +110,7 @@ final class RestoredValue {
         };
     }
 
-    /// Gives the next fields of a complete hash their times.
+    /// Gives the next fields of a complete hash their TTLs.
     ///
     /// @return whether there are no more
     boolean addTimes(Supplier<FieldTimesTrailer.@Nullable FieldTime> times) {

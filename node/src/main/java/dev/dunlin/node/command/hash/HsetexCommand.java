@@ -175,7 +175,7 @@ final class HsetexCommand {
         logTimes(ctx, key, args, request, hash);
     }
 
-    /// Logs one HPEXPIREAT for each run of fields with the same time.
+    /// Logs one HPEXPIREAT for each run of fields with the same expiry time.
     private static void logTimes(
             CommandContext ctx, byte[] key, Args args, Request request, HashValue hash) {
         List<byte[]> same = new ArrayList<>();

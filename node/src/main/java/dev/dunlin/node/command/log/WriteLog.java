@@ -7,7 +7,7 @@ import dev.dunlin.node.command.args.Args;
 ///
 /// Thread: called on the node's loop.
 public interface WriteLog {
-    /// A log that nobody reads, so it keeps nothing.
+    /// A log without readers, so it keeps nothing.
     WriteLog NONE =
             new WriteLog() {
                 @Override
@@ -36,7 +36,7 @@ public interface WriteLog {
                 }
             };
 
-    /// {@return whether anybody reads the log; while nobody does, nothing is appended}
+    /// {@return whether the log has a reader; without one, nothing is appended}
     boolean isActive();
 
     /// Appends a command as it was received.

@@ -212,7 +212,7 @@ final class ScriptRunner {
                 place.isEmpty() ? message : message + " script: " + run.name + place);
     }
 
-    /// Called by the running script now and then.
+    /// Called periodically by the running script.
     private void check() {
         ScriptRun run = running;
         if (run == null) {

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the node's replication log for the append-only file, and knows how far the file is behind.
+/// Reads the node's replication log for the append-only file, and tracks the file's lag.
 ///
 /// What a turn of the loop has published becomes one batch for the [AofWriter]. It is not copied, but consists of slices of the
 /// log's memory. Each file begins with the SELECT that its first command needs. With `aof-timestamp-enabled` a line with the time
@@ -114,7 +114,8 @@ final class AofFeed implements AutoCloseable {
         log.publish();
     }
 
-    /// Notes how far the log is, so that the next start knows it. The file has no PINGs and other records that are meant for replicas.
+    /// Records the offset of the log, so that the next start knows it. The file has no PINGs and
+    /// other records that are meant for replicas.
     void noteEnd() {
         handOver();
         if (!reader.overrun() && !history.get().equals(ReplicationId.NONE)) {

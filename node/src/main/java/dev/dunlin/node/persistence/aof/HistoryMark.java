@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 ///
 /// @param id the replication history, or [ReplicationId#NONE] when there is none that another node could know
 /// @param offset bytes of its stream up to here
-/// @param position where the line begins in the file. When it is elsewhere, somebody has edited the file, as people do to take back a
-///     FLUSHALL: then the data is not that of the offset any more
+/// @param position where the line begins in the file. When it is elsewhere, the file has been
+///     edited, for example to undo a FLUSHALL: then the data is not that of the offset any more
 record HistoryMark(ReplicationId id, long offset, long position) {
     private static final Pattern FORM =
             Pattern.compile("#REPL:([0-9a-f]{40}):(\\d{1,18}):(\\d{1,18})");

@@ -13,7 +13,7 @@ public sealed interface RdbRecord {
     record ResizeDb(long keys, long keysWithExpiry) implements RdbRecord {}
 
     /// The source text of a function library, starting with its `#!` line.
-    // The array is handed over: nobody else keeps it.
+    // The array is handed over: the sender keeps no reference.
     @SuppressWarnings("ArrayRecordComponent")
     record Function(byte[] source) implements RdbRecord {}
 
@@ -25,7 +25,7 @@ public sealed interface RdbRecord {
     /// @param expireAtMs Unix time in milliseconds, at least 1; [#NEVER] without expiry
     /// @param idleSeconds seconds since the last access, or [#UNKNOWN]
     /// @param frequency access counter 0 to 255, or [#UNKNOWN]
-    // The array is handed over: nobody else keeps it.
+    // The array is handed over: the sender keeps no reference.
     @SuppressWarnings("ArrayRecordComponent")
     record Entry(
             int db, byte[] key, long expireAtMs, long idleSeconds, int frequency, RdbValue value)

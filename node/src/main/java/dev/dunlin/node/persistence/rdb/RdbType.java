@@ -31,8 +31,8 @@ public enum RdbType {
     /// A hash whose fields may expire, as release candidates of Redis 7.4 wrote it.
     HASH_METADATA_PRE_GA(22),
     HASH_LISTPACK_TIMED_PRE_GA(23),
-    /// A hash whose fields may expire, each with its time. It belongs to version 12, but newer servers read it
-    /// in a file of any version.
+    /// A hash whose fields may expire, each with its expiry time. It belongs to version 12, but
+    /// newer servers read it in a file of any version.
     HASH_METADATA(24),
     HASH_LISTPACK_TIMED(25),
     /// A stream that ends with its idempotency state, since Redis 8.6.

@@ -56,7 +56,7 @@ public sealed interface RdbValue
     }
 
     /// A string.
-    // The array is handed over: nobody else keeps it.
+    // The array is handed over: the sender keeps no reference.
     @SuppressWarnings("ArrayRecordComponent")
     record StringBytes(byte[] bytes) implements RdbValue {
         @Override
@@ -144,7 +144,7 @@ public sealed interface RdbValue
         private final RdbType type;
         private final RdbDecoder decoder;
 
-        /// The times in the file are relative to this one, for which they contain 1.
+        /// The expiry times in the file are relative to this one, for which they contain 1.
         private final long firstMs;
 
         /// Null for a table.
@@ -256,7 +256,7 @@ public sealed interface RdbValue
             return timeMs;
         }
 
-        /// Adds field, value and time (8 bytes, little-endian).
+        /// Adds field, value and expiry time (8 bytes, little-endian).
         @Override
         public void addTo(List<Blob> to) {
             to.add(field);

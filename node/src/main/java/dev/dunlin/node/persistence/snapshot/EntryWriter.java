@@ -179,7 +179,8 @@ public final class EntryWriter {
         }
     }
 
-    /// Writes when a field expires, where Redis has it: before the field, relative to the first time of the hash.
+    /// Writes when a field expires, where Redis has it: before the field, relative to the earliest
+    /// expiry time of the hash.
     private void timeBefore(RdbEncoder values, ByteBuf out, long firstMs, long timeMs) {
         if (format == DataFormat.REDIS && firstMs != TimedHash.NEVER) {
             values.length(out, timeMs == HashValue.NO_TIME ? 0 : timeMs - firstMs + 1);

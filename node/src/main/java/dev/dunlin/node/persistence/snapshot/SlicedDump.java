@@ -52,7 +52,7 @@ public final class SlicedDump {
     private final boolean hasTrailer;
     private Phase phase = Phase.HEAD;
 
-    /// How far the phase has got: bytes, nodes, or the cursor of a scan.
+    /// The progress of the phase: bytes, nodes, or the cursor of a scan.
     private long position;
 
     private long work;

@@ -13,15 +13,16 @@ import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.value.encoding.ListpackElement;
 import dev.dunlin.node.value.encoding.Pack;
 
-/// The times at which fields of hashes expire: where they are stored, and how the first one is found.
+/// Field TTLs of hashes: where the expiry times are stored, and how the earliest one is found.
 ///
-/// A small hash has a third element for each pair. Finding the first time means looking at all of them, just as finding a field
-/// does. A large hash stores the time in the element, which has the form of an [Entry]. Its [ExpiryHeap] returns the first one in
-/// constant time, so that expired fields are found without going through the others.
+/// A small hash has a third element for each pair. Finding the earliest expiry time means reading
+/// all of them, just as finding a field does. A large hash stores the expiry time in the element,
+/// which has the form of an [Entry]. Its [ExpiryHeap] returns the earliest one in constant time, so
+/// that expired fields are found without going through the others.
 ///
 /// Thread: owned by the node's loop.
 final class FieldTimes {
-    /// Elements that belong together in the pack of a small hash: field, value, time.
+    /// Elements that belong together in the pack of a small hash: field, value, expiry time.
     static final int GROUP = 3;
 
     private final HashIndex index;
@@ -48,7 +49,7 @@ final class FieldTimes {
         return TimedHash.SMALL_HEADER_BYTES + Pack.bytes(pack) + pairs * none.encodedBytes();
     }
 
-    /// Adds times to the fields of a small hash.
+    /// Adds expiry times to the fields of a small hash.
     ///
     /// @return the entry's reference, which may have changed
     int beginSmall(Database database, int slot, int ref, long keyHash) {

@@ -11,7 +11,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
-/// A cuckoo filter: a set that may believe to contain what nobody has added, and from which items can be deleted.
+/// A cuckoo filter: a set whose membership test can have false positives, and from which items can
+/// be deleted.
 ///
 /// An item is a fingerprint of one byte in one of two buckets. The second follows from the first and the fingerprint, so when
 /// both are full, another fingerprint can be moved to its other bucket without knowing its item. If that does not help either,

@@ -10,8 +10,9 @@ import java.util.Comparator;
 
 /// A t-digest: estimates how numbers are distributed, best at both ends.
 ///
-/// Numbers that lie near each other are merged into a node with their mean and their count, the weight. New ones are only noted,
-/// and merged when there is no more room or somebody asks. Formulas and limits are those of RedisBloom.
+/// Numbers that lie near each other are merged into a node with their mean and their count, the
+/// weight. New ones are only buffered, and merged when there is no more room or a query needs them.
+/// Formulas and limits are those of RedisBloom.
 ///
 /// ```
 /// | code | compression | min | max | room | merged nodes | new nodes | merges | merged weight | new weight | mean... | weight... |
