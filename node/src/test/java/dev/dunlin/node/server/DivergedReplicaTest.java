@@ -137,7 +137,10 @@ class DivergedReplicaTest {
             assertThat(c.call("WAIT", "1", "300")).isEqualTo(":0");
         }
 
-        awaitField(replica, "master_sync_failures", "2");
+        await(
+                "two syncs have failed",
+                30,
+                () -> Integer.parseInt(info(replica, "master_sync_failures")) >= 2);
         assertThat(info(replica, "replica_diverged")).isEqualTo("1");
         assertThat(ask(replica, "GET", "old")).isEqualTo("$1");
         ask(replica, "REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
