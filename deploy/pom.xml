@@ -89,6 +89,7 @@
               <excludes>
                 <exclude>**/ImageTest.java</exclude>
                 <exclude>**/PackagesTest.java</exclude>
+                <exclude>**/TutorialTest.java</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -103,6 +104,7 @@
               <includes>
                 <include>**/ImageTest.java</include>
                 <include>**/PackagesTest.java</include>
+                <include>**/TutorialTest.java</include>
               </includes>
             </configuration>
           </execution>
