@@ -162,8 +162,11 @@ final class Heartbeats {
             if (node == receiver || node.has(NodeFlags.MYSELF | NodeFlags.PFAIL)) {
                 continue;
             }
-            if (node.has(NodeFlags.HANDSHAKE | NodeFlags.NOADDR)
-                    || (node.outbound == null && node.slotCount() == 0)) {
+            // Unlike Redis, we gossip about a node that has slots but no address. A node that has
+            // missed its FAIL message needs our reports, or no replica would ever replace it.
+            if (node.has(NodeFlags.HANDSHAKE)
+                    || (node.slotCount() == 0
+                            && (node.outbound == null || node.has(NodeFlags.NOADDR)))) {
                 fresh--;
                 continue;
             }

@@ -190,6 +190,26 @@ class DataLossTest {
     }
 
     @Test
+    void givenAReplicaThatMissedTheFailure_whenABlankNodeHasThePrimarysAddress_thenItTakesOver() {
+        Seeds.forEachSeed(
+                SEEDS,
+                seed -> {
+                    var cluster = start(seed, SimHost.Files.NONE);
+                    Write replicated = cluster.node(3).host.data.of(0);
+                    cluster.isolate(cluster.node(3));
+                    cluster.kill(cluster.node(0));
+                    cluster.runFor(3_000);
+                    cluster.addBlankAt(cluster.node(0));
+                    cluster.runFor(3_000);
+
+                    cluster.healAll();
+
+                    cluster.runUntil(() -> cluster.serving(0) == cluster.node(3), 10, SECONDS);
+                    assertThat(cluster.node(3).host.data.of(0).contains(replicated)).isTrue();
+                });
+    }
+
+    @Test
     void givenAForgottenPrimary_whenItStartsAndCannotHearTheNewPrimary_thenItNeverServes() {
         Seeds.forEachSeed(
                 SEEDS,
