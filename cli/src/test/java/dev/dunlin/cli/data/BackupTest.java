@@ -187,7 +187,7 @@ class BackupTest {
         three.at(0, "CLUSTER", "SETSLOT", 5, "MIGRATING", three.at(1, "CLUSTER", "MYID"));
         try {
             assertThat(three.clusterctl(4, "backup", place, "--wait", 0))
-                    .contains("slot 5 is being moved");
+                    .contains("slot 5 is being migrated");
         } finally {
             three.at(0, "CLUSTER", "SETSLOT", 5, "STABLE");
         }

@@ -127,7 +127,7 @@ class ImportTest {
         "RENAME a b, different slots",
         "SELECT 5, cluster-databases 6",
         "JSON.SET j $ 1, --skip-modules",
-        "FLUSHALL, from elsewhere"
+        "FLUSHALL, did not come from this source"
     })
     void givenACommandThatCannotBeReplayed_whenImported_thenNothingIsWritten(
             String command, String why) throws IOException {
