@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 /// Waits for conditions that other threads or processes bring about.
 public final class Await {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long TIMEOUT_MS = 60_000;
+    private static final long TIMEOUT_MS = 20_000;
 
     private Await() {}
 
@@ -43,7 +43,7 @@ public final class Await {
         }
     }
 
-    /// The same with a timeout that is long enough for a busy machine.
+    /// The same with a timeout of 20 s.
     public static void until(String what, Condition condition) {
         until(what, TIMEOUT_MS, condition);
     }
