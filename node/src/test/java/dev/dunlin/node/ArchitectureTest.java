@@ -113,7 +113,7 @@ class ArchitectureTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage(ROOT + ".client..")
-                    .because("files are written the same way, whoever waits for them");
+                    .because("how files are written does not depend on which client waits");
 
     @ArchTest
     static final ArchRule THE_REPLY_BARRIER_KNOWS_NOBODY =
