@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.heap;
 
-/// Divides the Java heap of the process. No other class reads its size.
+/// Divides the Java heap of the process. No other class of the node reads its size.
 ///
 /// ```
 /// 0 ................. 1/3 ........................... 2/3 ............... the whole heap

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.keyspace;
 
-import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.Memory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The types of values that answer questions approximately, in little memory. Redis has them in its module RedisBloom.
 ///
-/// All have the entry kind [ValueKind#SKETCH], and the entry's value is one block of memory without references, so it is copied,
+/// In a node, such a value is one block of memory without references, so it is copied,
 /// moved and freed like a string:
 ///
 /// ```
@@ -34,6 +32,12 @@ public enum SketchType {
     /// Compression, min, max, room for nodes, merged nodes, new nodes, merges, merged weight, new weight; the means of the nodes,
     /// then their weights.
     T_DIGEST(5, "TDIS-TYPE", 0, new Part("ddduuuudd"), new Part("d", 4, 3), new Part("d", 4, 3));
+
+    /// No value may be longer, as no string may. So each can be dumped, and sent to another node.
+    public static final int BYTES_MAX = 512 << 20;
+
+    /// Where the first field is, after the type code.
+    public static final int FIRST = 1;
 
     private static final String NAME_LETTERS =
             "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
@@ -88,11 +92,6 @@ public enum SketchType {
 
     public List<Part> parts() {
         return parts;
-    }
-
-    /// {@return the type of an entry whose kind is [ValueKind#SKETCH]}
-    public static SketchType of(long entry) {
-        return ofCode(Memory.getByte(Entry.value(entry)));
     }
 
     /// {@return the type of a value with this first byte}

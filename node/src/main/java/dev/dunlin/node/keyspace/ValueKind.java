@@ -2,6 +2,7 @@
 package dev.dunlin.node.keyspace;
 
 import dev.dunlin.node.offheap.Entry;
+import dev.dunlin.node.offheap.Memory;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
@@ -122,6 +123,11 @@ public final class ValueKind {
     /// {@return the name of an entry's type, as TYPE returns it and SCAN accepts it}
     public static String typeName(long entry) {
         int kind = Entry.kind(entry);
-        return kind == SKETCH ? SketchType.of(entry).typeName() : TYPE_NAMES[kind];
+        return kind == SKETCH ? sketchType(entry).typeName() : TYPE_NAMES[kind];
+    }
+
+    /// {@return the type of an entry whose kind is [#SKETCH]}
+    public static SketchType sketchType(long entry) {
+        return SketchType.ofCode(Memory.getByte(Entry.value(entry)));
     }
 }

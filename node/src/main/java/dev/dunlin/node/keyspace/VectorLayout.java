@@ -45,25 +45,11 @@ public final class VectorLayout {
     private static final int ROOM = 2;
     private static final int FARTHEST = 4;
 
-    private static final int PLAIN = 0;
-    private static final int BYTES = 1;
-
     private VectorLayout() {}
 
-    /// {@return how many bytes a vector takes}
-    ///
-    /// @param quantization 0 for floats, 1 for bytes, 2 for bits
-    public static int vectorBytes(int quantization, int dimension) {
-        return switch (quantization) {
-            case PLAIN -> dimension * Float.BYTES;
-            case BYTES -> dimension;
-            default -> (dimension + 63) / 64 * Long.BYTES;
-        };
-    }
-
-    /// {@return the same for the vectors of a set}
+    /// {@return how many bytes each vector of a set takes}
     public static int vectorBytes(long value) {
-        return vectorBytes(Memory.getByte(value + QUANTIZATION), Memory.getInt(value + DIMENSION));
+        return VectorSetFormat.vectorBytes(Memory.getByte(value + QUANTIZATION), Memory.getInt(value + DIMENSION));
     }
 
     /// {@return whether elements of the set are still coming from a file; until then they must not move}

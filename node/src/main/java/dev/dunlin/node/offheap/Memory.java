@@ -15,7 +15,7 @@ import java.util.Objects;
 
 /// Native memory by raw address. This is the only class that reads and writes bytes outside the Java heap.
 ///
-/// Addresses come from an [Allocator]. Nothing is checked here, so that the JIT turns each call into one instruction: the caller
+/// Addresses come from an allocator or a buffer. Nothing is checked here, so that the JIT turns each call into one instruction: the caller
 /// must make sure that an address is within bounds. Integers are little-endian and may be unaligned.
 ///
 /// Thread: stateless; called by the thread that owns the memory.

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.offheap;
 
+import dev.dunlin.node.value.encoding.Blob;
+import java.util.function.LongFunction;
+
 /// The bytes of an array in a block, for code that only reads native memory. Closing frees the block.
 ///
 /// Thread: the allocator's.
@@ -17,6 +20,16 @@ public final class NativeCopy implements AutoCloseable {
         this.allocator = allocator;
         this.block = allocator.allocate(Math.max(1, bytes));
         Memory.copyIn(source, 0, allocator.address(block), bytes);
+    }
+
+    /// {@return the result of `use` for the address of a blob, which is copied to native memory for it if necessary}
+    public static <T> T withAddress(Allocator allocator, Blob blob, LongFunction<T> use) {
+        if (blob.isNative()) {
+            return use.apply(blob.address());
+        }
+        try (var copy = new NativeCopy(allocator, blob.array())) {
+            return use.apply(copy.address());
+        }
     }
 
     public long address() {

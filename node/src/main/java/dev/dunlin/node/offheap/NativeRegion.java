@@ -4,7 +4,7 @@ package dev.dunlin.node.offheap;
 /// One contiguous range of address space in which a node keeps all its data.
 ///
 /// The range is reserved at once and costs nothing until a page is touched; `release` gives touched pages back to the system. It
-/// is one range instead of many small ones, so that a 32-bit number can identify a block ([SlabAllocator]).
+/// is one range instead of many small ones, so that a 32-bit number can identify a block.
 ///
 /// Thread: owned by its creator; not safe for concurrent use.
 public final class NativeRegion implements AutoCloseable {
@@ -62,12 +62,12 @@ public final class NativeRegion implements AutoCloseable {
     /// [#SYSTEM_PAGE_BYTES], because the kernel rounds the length up.
     ///
     /// @return false if the system refused, as it does for locked memory
-    boolean release(long fromAddress, long rangeBytes) {
+    public boolean release(long fromAddress, long rangeBytes) {
         return (int) MADVISE.call(fromAddress, rangeBytes, MADV_DONTNEED) == 0;
     }
 
     /// Says whether the system should use huge pages for what is touched next in a page-aligned range. Only Linux does; a refusal costs speed only.
-    void preferHugePages(long fromAddress, long rangeBytes, boolean huge) {
+    public void preferHugePages(long fromAddress, long rangeBytes, boolean huge) {
         if (!MAC) {
             MADVISE.call(fromAddress, rangeBytes, huge ? MADV_HUGEPAGE : MADV_NOHUGEPAGE);
         }

@@ -4,10 +4,10 @@ package dev.dunlin.node.replication;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /// Commands as the text they are on the wire, one character per byte.
-final class RespText {
+public final class RespText {
     private RespText() {}
 
-    static String resp(String... words) {
+    public static String resp(String... words) {
         StringBuilder text = new StringBuilder("*" + words.length + "\r\n");
         for (String word : words) {
             text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
@@ -16,7 +16,7 @@ final class RespText {
     }
 
     /// {@return a data set as a primary sends it}
-    static String bulk(byte[] file) {
+    public static String bulk(byte[] file) {
         return "$" + file.length + "\r\n" + new String(file, ISO_8859_1);
     }
 }

@@ -12,6 +12,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.support.WorkLimit;
+import dev.dunlin.node.keyspace.CountMinSketchLayout;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.sketch.CountMinSketch;
@@ -89,7 +90,7 @@ public final class CountMinSketchCommands {
         CountMinSketch sketch = ctx.values().countMinSketches();
         check(depth > 0, BAD_PROBABILITY);
         check(width <= Long.MAX_VALUE / depth, BAD_SIZE);
-        Sketches.create(ctx, args, sketch, CountMinSketch.bytesFor(width, depth), TOO_LARGE);
+        Sketches.create(ctx, args, sketch, CountMinSketchLayout.bytesFor(width, depth), TOO_LARGE);
         sketch.initialize(width, depth);
         ctx.changed(args, 1);
         reply.ok();

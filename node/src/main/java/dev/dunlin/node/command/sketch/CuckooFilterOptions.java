@@ -3,8 +3,8 @@ package dev.dunlin.node.command.sketch;
 
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.keyspace.CuckooFilterLayout;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.sketch.CuckooFilter;
 import java.util.Locale;
 
 /// The options of CF.RESERVE and CF.INSERT: what a filter is like if it has to be created.
@@ -36,9 +36,9 @@ record CuckooFilterOptions(
             throw Sketches.wrongCount(args);
         }
         long capacity = args.longAt(2, BAD_CAPACITY);
-        int iterations = option(args, "MAXITERATIONS", DEFAULT.iterations, 1, CuckooFilter.U16_MAX);
+        int iterations = option(args, "MAXITERATIONS", DEFAULT.iterations, 1, CuckooFilterLayout.U16_MAX);
         int bucketSize =
-                option(args, "BUCKETSIZE", DEFAULT.bucketSize, 1, CuckooFilter.BUCKET_SIZE_MAX);
+                option(args, "BUCKETSIZE", DEFAULT.bucketSize, 1, CuckooFilterLayout.BUCKET_SIZE_MAX);
         int expansion = option(args, "EXPANSION", DEFAULT.expansion, 0, EXPANSION_MAX);
         if (capacity < bucketSize * 2L) {
             throw new CommandException(CAPACITY_RANGE);

@@ -62,7 +62,7 @@ final class Sketches {
     static boolean is(CommandContext ctx, int ref, SketchType type) {
         return ref != CommandContext.MISSING
                 && Entry.kind(ctx.entry(ref)) == ValueKind.SKETCH
-                && SketchType.of(ctx.entry(ref)) == type;
+                && ValueKind.sketchType(ctx.entry(ref)) == type;
     }
 
     /// Opens an entry that was looked up.
@@ -120,7 +120,7 @@ final class Sketches {
     static void requireRoom(CommandContext ctx, long bytes, RespError tooLarge) {
         long memoryMax = ctx.services().settings().get(Directives.MAX_MEMORY);
         boolean fits = memoryMax == 0 || bytes <= memoryMax || ctx.client().fromPrimary();
-        if (bytes > SketchValue.BYTES_MAX || !fits) {
+        if (bytes > SketchType.BYTES_MAX || !fits) {
             throw new CommandException(tooLarge);
         }
     }

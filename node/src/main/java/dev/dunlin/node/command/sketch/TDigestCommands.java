@@ -12,6 +12,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.keyspace.TDigestLayout;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.sketch.TDigest;
@@ -75,7 +76,7 @@ public final class TDigestCommands {
     /// Creates a digest under the key in argument 1.
     static TDigest create(CommandContext ctx, Args args, long compression) {
         TDigest digest = ctx.values().tDigests();
-        Sketches.create(ctx, args, digest, TDigest.bytesFor(compression), TOO_LARGE);
+        Sketches.create(ctx, args, digest, TDigestLayout.bytesFor(compression), TOO_LARGE);
         digest.initialize(compression);
         return digest;
     }

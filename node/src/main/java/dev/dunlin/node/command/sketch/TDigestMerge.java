@@ -5,6 +5,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.keyspace.TDigestLayout;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.sketch.TDigest;
@@ -71,7 +72,7 @@ final class TDigestMerge {
             int target,
             long compression,
             List<TDigest.Nodes> sources) {
-        Sketches.requireRoom(ctx, TDigest.bytesFor(compression), TDigestCommands.TOO_LARGE);
+        Sketches.requireRoom(ctx, TDigestLayout.bytesFor(compression), TDigestCommands.TOO_LARGE);
         if (target != CommandContext.MISSING) {
             ctx.database().delete(args.slot(1), target, args.hash(1));
         }

@@ -13,6 +13,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.support.WorkLimit;
+import dev.dunlin.node.keyspace.TopKLayout;
 import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -78,7 +79,7 @@ public final class TopKCommands {
                         ? Sketches.number(args, 5, value -> value > 0 && value <= 1, BAD_DECAY)
                         : DEFAULT_DECAY;
         TopK value = ctx.values().topKs();
-        Sketches.create(ctx, args, value, TopK.bytesFor(k, width, depth), TOO_LARGE);
+        Sketches.create(ctx, args, value, TopKLayout.bytesFor(k, width, depth), TOO_LARGE);
         value.initialize(k, width, depth, decay);
         ctx.changed(args, 1);
         reply.ok();

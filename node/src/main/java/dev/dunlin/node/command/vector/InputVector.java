@@ -3,10 +3,10 @@ package dev.dunlin.node.command.vector;
 
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.keyspace.VectorSetFormat;
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.vector.VectorSetValue;
 
 /// A vector in the arguments of a command: `FP32 blob`, or `VALUES count value ...`.
 ///
@@ -24,7 +24,7 @@ record InputVector(float[] components, int reduceTo, int end) {
         }
         long reduceTo = args.longAt(from + 1, INVALID);
         InputVector vector = plain(args, from + 2);
-        check(reduceTo > 0 && reduceTo <= VectorSetValue.DIMENSION_MAX);
+        check(reduceTo > 0 && reduceTo <= VectorSetFormat.DIMENSION_MAX);
         return new InputVector(vector.components, (int) reduceTo, vector.end);
     }
 
@@ -35,7 +35,7 @@ record InputVector(float[] components, int reduceTo, int end) {
             check(
                     bytes >= Float.BYTES
                             && bytes % Float.BYTES == 0
-                            && bytes / Float.BYTES <= VectorSetValue.DIMENSION_MAX);
+                            && bytes / Float.BYTES <= VectorSetFormat.DIMENSION_MAX);
             float[] components = new float[bytes / Float.BYTES];
             for (int i = 0; i < components.length; i++) {
                 components[i] =
@@ -44,7 +44,7 @@ record InputVector(float[] components, int reduceTo, int end) {
             return new InputVector(components, 0, from + 2);
         }
         check(args.is(from, "values"));
-        int count = args.intAt(from + 1, 1, VectorSetValue.DIMENSION_MAX, INVALID);
+        int count = args.intAt(from + 1, 1, VectorSetFormat.DIMENSION_MAX, INVALID);
         check(args.count() >= from + 2 + count);
         float[] components = new float[count];
         for (int i = 0; i < count; i++) {

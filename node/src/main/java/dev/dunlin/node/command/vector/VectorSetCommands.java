@@ -14,10 +14,10 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.ValueKind;
+import dev.dunlin.node.keyspace.VectorSetFormat;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.vector.VectorMath;
 import dev.dunlin.node.value.vector.VectorSetValue;
 import java.util.List;
 import java.util.Locale;
@@ -108,7 +108,7 @@ public final class VectorSetCommands {
         static Options read(Args args, int from) {
             int effort = DEFAULT_EFFORT;
             int links = DEFAULT_LINKS;
-            int quantization = VectorMath.BYTES;
+            int quantization = VectorSetFormat.BYTES;
             int attribute = 0;
             for (int i = from; i < args.count(); i++) {
                 boolean more = i + 1 < args.count();
@@ -118,17 +118,17 @@ public final class VectorSetCommands {
                     links =
                             args.intAt(
                                     ++i,
-                                    VectorSetValue.LINKS_MIN,
-                                    VectorSetValue.LINKS_MAX,
+                                    VectorSetFormat.LINKS_MIN,
+                                    VectorSetFormat.LINKS_MAX,
                                     BAD_LINKS);
                 } else if (more && args.is(i, "setattr")) {
                     attribute = ++i;
                 } else if (args.is(i, "noquant")) {
-                    quantization = VectorMath.PLAIN;
+                    quantization = VectorSetFormat.PLAIN;
                 } else if (args.is(i, "bin")) {
-                    quantization = VectorMath.BITS;
+                    quantization = VectorSetFormat.BITS;
                 } else if (args.is(i, "q8")) {
-                    quantization = VectorMath.BYTES;
+                    quantization = VectorSetFormat.BYTES;
                 } else {
                     check(args.is(i, "cas"), BAD_OPTION);
                 }
@@ -256,7 +256,7 @@ public final class VectorSetCommands {
         }
         VectorSetValue set = ctx.values().vectorSets();
         if (args.count() > 3) {
-            boolean ranged = set.quantization() == VectorMath.BYTES;
+            boolean ranged = set.quantization() == VectorSetFormat.BYTES;
             reply.array(ranged ? 4 : 3);
             reply.simple(quantizationName(set));
             reply.bulk(set.vectorAddress(element), set.vectorBytes());
@@ -275,8 +275,8 @@ public final class VectorSetCommands {
 
     private static String quantizationName(VectorSetValue set) {
         return switch (set.quantization()) {
-            case VectorMath.PLAIN -> "f32";
-            case VectorMath.BYTES -> "int8";
+            case VectorSetFormat.PLAIN -> "f32";
+            case VectorSetFormat.BYTES -> "int8";
             default -> "bin";
         };
     }

@@ -4,13 +4,13 @@ package dev.dunlin.node.persistence.rdb;
 import java.io.IOException;
 
 /// Skips the data that Redis modules put into files. It consists of opcodes with values, which are enough to find its end.
-final class ModuleData {
-    static final int END = 0;
+public final class ModuleData {
+    public static final int END = 0;
     private static final int SIGNED = 1;
-    static final int UNSIGNED = 2;
+    public static final int UNSIGNED = 2;
     private static final int FLOAT = 3;
-    static final int DOUBLE = 4;
-    static final int STRING = 5;
+    public static final int DOUBLE = 4;
+    public static final int STRING = 5;
 
     private static final String NAME_LETTERS =
             "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";

@@ -3,7 +3,6 @@ package dev.dunlin.node.persistence.rdb;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.persistence.codec.Lzf;
 import dev.dunlin.node.value.encoding.Blob;
 import dev.dunlin.node.value.encoding.IntegerText;
@@ -34,7 +33,7 @@ final class RdbDecoder {
     private static final int SCORE_CHARS_MAX = 128;
 
     /// Keys and names stay on the Java heap, where a few copies must fit. Commands refuse longer ones too.
-    private static final long NAME_BYTES_MAX = HeapBudget.maxBytes() / 5;
+    private static final long NAME_BYTES_MAX = Runtime.getRuntime().maxMemory() / 5;
 
     private final RdbInput input;
     private final RdbLimits limits;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
-import dev.dunlin.node.value.collection.SortedSetValue;
 import dev.dunlin.node.value.encoding.Blob;
 import dev.dunlin.node.value.stream.StreamPart;
 import java.io.IOException;
@@ -368,7 +367,7 @@ public sealed interface RdbValue
     }
 
     /// The members of a sorted set with their scores, in the order of the file, which may be any.
-    final class ScoredMembers implements Collection, SortedSetValue.Elements {
+    final class ScoredMembers implements Collection {
         private final RdbType type;
         private final Elements elements;
         private final RdbDecoder decoder;
@@ -387,7 +386,6 @@ public sealed interface RdbValue
         }
 
         /// {@return how many members there are altogether}
-        @Override
         public long count() {
             return isPacked() ? elements.count() / 2 : elements.count();
         }
@@ -417,13 +415,11 @@ public sealed interface RdbValue
         }
 
         /// {@return the current member}
-        @Override
         public Blob member() {
             return member;
         }
 
         /// {@return the score of the current member, never NaN}
-        @Override
         public double score() {
             return score;
         }

@@ -2,15 +2,14 @@
 package dev.dunlin.node.persistence.rdb;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.node.keyspace.BloomFilterLayout;
+import dev.dunlin.node.keyspace.CountMinSketchLayout;
+import dev.dunlin.node.keyspace.CuckooFilterLayout;
 import dev.dunlin.node.keyspace.SketchType;
+import dev.dunlin.node.keyspace.TDigestLayout;
+import dev.dunlin.node.keyspace.TopKLayout;
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.value.encoding.Blob;
-import dev.dunlin.node.value.sketch.BloomFilter;
-import dev.dunlin.node.value.sketch.CountMinSketch;
-import dev.dunlin.node.value.sketch.CuckooFilter;
-import dev.dunlin.node.value.sketch.SketchValue;
-import dev.dunlin.node.value.sketch.TDigest;
-import dev.dunlin.node.value.sketch.TopK;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -21,12 +20,9 @@ import java.nio.ByteBuffer;
 public final class SketchRecord {
     private SketchRecord() {}
 
-    /// Appends a value that is in native memory, without the byte for [RdbType#MODULE].
+    /// Appends a value that is in native memory, without the byte for [RdbType#MODULE]. A t-digest must have only merged nodes.
     public static void write(RdbEncoder encoder, ByteBuf out, long value) {
         SketchType type = SketchType.ofCode(Memory.getByte(value));
-        if (type == SketchType.T_DIGEST) {
-            TDigest.mergeToWrite(value);
-        }
         encoder.length(out, type.moduleId());
         long first = value + 1;
         long at = first;
@@ -75,7 +71,7 @@ public final class SketchRecord {
                 throw decoder.corrupt("a count of " + Long.toUnsignedString(times));
             }
             long unused = part.roomField() < 0 ? 0 : field(value, part.roomField()) - times;
-            if (unused < 0 || unused > SketchValue.BYTES_MAX / 8) {
+            if (unused < 0 || unused > SketchType.BYTES_MAX / 8) {
                 throw decoder.corrupt("room for " + Long.toUnsignedString(unused) + " more");
             }
             for (; times > 0; times--) {
@@ -87,7 +83,7 @@ public final class SketchRecord {
         expect(decoder, ModuleData.END);
         Blob bytes = Blob.of(value);
         if (type == SketchType.T_DIGEST) {
-            TDigest.addSingle(bytes.view());
+            TDigestLayout.addSingle(bytes.view());
         }
         if (!isValid(type, bytes.view())) {
             throw decoder.corrupt("a " + type.typeName() + " whose fields do not fit together");
@@ -101,11 +97,11 @@ public final class SketchRecord {
 
     private static boolean isValid(SketchType type, ByteBuffer value) {
         return switch (type) {
-            case BLOOM_FILTER -> BloomFilter.isValid(value);
-            case COUNT_MIN_SKETCH -> CountMinSketch.isValid(value);
-            case TOP_K -> TopK.isValid(value);
-            case CUCKOO_FILTER -> CuckooFilter.isValid(value);
-            case T_DIGEST -> TDigest.isValid(value);
+            case BLOOM_FILTER -> BloomFilterLayout.isValid(value);
+            case COUNT_MIN_SKETCH -> CountMinSketchLayout.isValid(value);
+            case TOP_K -> TopKLayout.isValid(value);
+            case CUCKOO_FILTER -> CuckooFilterLayout.isValid(value);
+            case T_DIGEST -> TDigestLayout.isValid(value);
         };
     }
 
@@ -139,7 +135,7 @@ public final class SketchRecord {
 
     private static ByteBuf withRoom(RdbDecoder decoder, ByteBuf value, long more)
             throws RdbFormatException {
-        if (decoder.checkedBytes(value.writerIndex() + more) > SketchValue.BYTES_MAX) {
+        if (decoder.checkedBytes(value.writerIndex() + more) > SketchType.BYTES_MAX) {
             throw decoder.unsupported(Unsupported.LONG_SKETCH);
         }
         return decoder.memory().growString(value, more);

@@ -2,6 +2,7 @@
 package dev.dunlin.node.persistence.rdb;
 
 import dev.dunlin.node.keyspace.SketchType;
+import dev.dunlin.node.keyspace.VectorSetFormat;
 import dev.dunlin.node.value.encoding.Blob;
 import java.io.IOException;
 
@@ -116,7 +117,7 @@ final class ValueParser {
     private RdbValue module() throws IOException {
         long offset = decoder.input().offset();
         long id = decoder.readNumber();
-        if (id == VectorSetRecord.MODULE_ID) {
+        if (id == VectorSetFormat.MODULE_ID) {
             return new VectorElements(decoder, offset);
         }
         SketchType sketch = SketchType.ofModuleId(id);

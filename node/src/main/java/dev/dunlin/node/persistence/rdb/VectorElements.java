@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
-import dev.dunlin.node.keyspace.VectorLayout;
+import dev.dunlin.node.keyspace.VectorSetFormat;
 import dev.dunlin.node.value.encoding.Blob;
-import dev.dunlin.node.value.vector.VectorMath;
-import dev.dunlin.node.value.vector.VectorSetBuilder;
-import dev.dunlin.node.value.vector.VectorSetValue;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,12 +10,12 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The elements of a vector set, in the form that [VectorSetBuilder] describes. See [VectorSetRecord] for that in the file.
+/// The elements of a vector set, in the form that [VectorSetFormat] describes.
 ///
 /// Whether links lead anywhere is not checked: those that do not are left out when the set is put together.
 public final class VectorElements implements RdbValue.Collection {
     private static final int TOP_MAX = 16;
-    private static final int ROOM_MAX = 4 * VectorSetValue.LINKS_MAX;
+    private static final int ROOM_MAX = 4 * VectorSetFormat.LINKS_MAX;
     private final RdbDecoder decoder;
     private final long start;
     private final int dimension;
@@ -38,7 +35,7 @@ public final class VectorElements implements RdbValue.Collection {
     VectorElements(RdbDecoder decoder, long start) throws IOException {
         this.decoder = decoder;
         this.start = start;
-        this.dimension = small("dimension", 1, VectorSetValue.DIMENSION_MAX);
+        this.dimension = small("dimension", 1, VectorSetFormat.DIMENSION_MAX);
         this.count = number();
         long form = number();
         this.quantization = (int) form & 0xFF;
@@ -46,29 +43,29 @@ public final class VectorElements implements RdbValue.Collection {
         // The first versions did not say how many.
         this.links = stated == 0 ? 16 : stated;
         long parts = number();
-        this.withAttributes = (parts & VectorSetRecord.WITH_ATTRIBUTES) != 0;
+        this.withAttributes = (parts & VectorSetFormat.WITH_ATTRIBUTES) != 0;
         check(count > 0 && count <= decoder.input().remainingMax(), "a vector set's size");
-        check(quantization <= VectorMath.BITS, "a vector set's quantization");
+        check(quantization <= VectorSetFormat.BITS, "a vector set's quantization");
         check(
-                links >= VectorSetValue.LINKS_MIN && links <= VectorSetValue.LINKS_MAX,
+                links >= VectorSetFormat.LINKS_MIN && links <= VectorSetFormat.LINKS_MAX,
                 "a vector set's number of links");
-        this.vectorBytes = VectorLayout.vectorBytes(quantization, dimension);
-        this.inputDimension = (parts & VectorSetRecord.WITH_MATRIX) != 0 ? matrix() : 0;
+        this.vectorBytes = VectorSetFormat.vectorBytes(quantization, dimension);
+        this.inputDimension = (parts & VectorSetFormat.WITH_MATRIX) != 0 ? matrix() : 0;
         this.left = count;
     }
 
     /// Reads the matrix, which is not kept because it can be calculated.
     private int matrix() throws IOException {
-        int input = small("input dimension", 1, VectorSetValue.DIMENSION_MAX);
+        int input = small("input dimension", 1, VectorSetFormat.DIMENSION_MAX);
         expect(ModuleData.STRING);
         Blob matrix = decoder.readBlob();
         check(matrix.bytes() == 4L * dimension * input, "a matrix's length");
         ByteBuffer weights = matrix.view();
-        float scale = VectorMath.reductionScale(input);
+        float scale = VectorSetFormat.reductionScale(input);
         for (int i = 0; i < dimension; i++) {
             for (int j = 0; j < input; j++) {
                 check(
-                        weights.getFloat() == VectorMath.reductionWeight(i, j, scale),
+                        weights.getFloat() == VectorSetFormat.reductionWeight(i, j, scale),
                         "a matrix that reduces vectors in another way");
             }
         }
@@ -116,16 +113,16 @@ public final class VectorElements implements RdbValue.Collection {
                 numbers >= 5 && numbers <= 3 + (TOP_MAX + 1) * (ROOM_MAX + 3L),
                 "an element's length");
         // Each layer takes two bytes here and at least two numbers there.
-        int size = VectorSetBuilder.SET_BYTES + 17 + vectorBytes + (int) numbers * Long.BYTES;
+        int size = VectorSetFormat.SET_BYTES + 17 + vectorBytes + (int) numbers * Long.BYTES;
         ByteBuffer made = ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
         made.putInt(dimension).putInt(inputDimension).putShort((short) links);
         made.put((byte) quantization).putLong(count);
         made.putLong(number());
         long form = number();
         int top = (int) form & 0xFF;
-        boolean withFarthest = form >>> VectorSetRecord.VERSION_SHIFT > 0;
+        boolean withFarthest = form >>> VectorSetFormat.VERSION_SHIFT > 0;
         check(
-                top <= TOP_MAX && form >>> VectorSetRecord.VERSION_SHIFT <= 1,
+                top <= TOP_MAX && form >>> VectorSetFormat.VERSION_SHIFT <= 1,
                 "an element's top layer or version");
         int measures = made.position();
         made.position(measures + 2 * Float.BYTES);

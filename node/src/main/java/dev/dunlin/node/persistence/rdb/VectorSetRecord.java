@@ -1,32 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
+import static dev.dunlin.node.keyspace.VectorSetFormat.MODULE_ID;
+import static dev.dunlin.node.keyspace.VectorSetFormat.WITH_ATTRIBUTES;
+import static dev.dunlin.node.keyspace.VectorSetFormat.WITH_MATRIX;
+
 import dev.dunlin.node.keyspace.VectorLayout;
+import dev.dunlin.node.keyspace.VectorSetFormat;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.Memory;
-import dev.dunlin.node.value.vector.VectorMath;
 import io.netty.buffer.ByteBuf;
 
-/// Writes vector sets as Redis's module `vectorset` does, each field behind an opcode.
-///
-/// ```
-/// set       dimension | elements | links, quantization | parts | input dimension, matrix that reduces |
-/// element   name | attribute | vector | count of numbers |
-///           id | top layer | for each layer: links, room, id ... | length, range
-/// ```
+/// Writes vector sets in the form that [VectorSetFormat] describes.
 ///
 /// Thread: stateless.
 public final class VectorSetRecord {
-    /// The type's name and version, see [dev.dunlin.node.keyspace.SketchType#moduleId].
-    static final long MODULE_ID = 0xBDE7_2DA2_BB1E_B400L;
-
-    static final int WITH_MATRIX = 1;
-    static final int WITH_ATTRIBUTES = 2;
-
-    /// Version of an element; it is above the top layer in the same number. Version 1 also says how far the farthest links are.
-    static final int VERSION_SHIFT = 24;
-
     private VectorSetRecord() {}
 
     /// Appends what comes before the elements.
@@ -43,10 +32,10 @@ public final class VectorSetRecord {
             number(encoder, out, inputDimension);
             encoder.length(out, ModuleData.STRING);
             encoder.length(out, 4L * dimension * inputDimension);
-            float scale = VectorMath.reductionScale(inputDimension);
+            float scale = VectorSetFormat.reductionScale(inputDimension);
             for (int i = 0; i < dimension; i++) {
                 for (int j = 0; j < inputDimension; j++) {
-                    out.writeFloatLE(VectorMath.reductionWeight(i, j, scale));
+                    out.writeFloatLE(VectorSetFormat.reductionWeight(i, j, scale));
                 }
             }
         }

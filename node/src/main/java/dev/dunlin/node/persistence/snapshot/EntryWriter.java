@@ -4,6 +4,7 @@ package dev.dunlin.node.persistence.snapshot;
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.node.keyspace.AccessStamp;
 import dev.dunlin.node.keyspace.Keyspace;
+import dev.dunlin.node.keyspace.SketchType;
 import dev.dunlin.node.keyspace.TimedHash;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.keyspace.VectorLayout;
@@ -21,6 +22,7 @@ import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.value.collection.HashValue;
 import dev.dunlin.node.value.collection.ListValue;
 import dev.dunlin.node.value.encoding.Pack;
+import dev.dunlin.node.value.sketch.TDigest;
 import io.netty.buffer.ByteBuf;
 
 /// Writes entries of the keyspace as RDB records and DUMP values, directly from native memory.
@@ -279,6 +281,9 @@ public final class EntryWriter {
             return;
         }
         if (kind == ValueKind.SKETCH) {
+            if (ValueKind.sketchType(entry) == SketchType.T_DIGEST) {
+                TDigest.mergeToWrite(Entry.value(entry));
+            }
             SketchRecord.write(values, out, Entry.value(entry));
             return;
         }

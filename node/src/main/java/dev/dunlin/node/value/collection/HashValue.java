@@ -9,6 +9,7 @@ import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.value.encoding.Blob;
 import dev.dunlin.node.value.encoding.ListpackElement;
@@ -401,8 +402,8 @@ public final class HashValue extends OpenValue<HashValue> {
 
     /// Same as [#expireIfPresent(long, int, long)], for a field from a file or a payload.
     public boolean expireIfPresent(Blob field, long atMs) {
-        return field.withAddress(
-                allocator, address -> expireIfPresent(address, field.bytes(), atMs));
+        return NativeCopy.withAddress(
+                allocator, field, address -> expireIfPresent(address, field.bytes(), atMs));
     }
 
     /// Removes a field. The caller must delete the hash when it has no fields left.

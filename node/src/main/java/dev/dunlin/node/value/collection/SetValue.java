@@ -8,6 +8,7 @@ import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.value.encoding.Blob;
 import dev.dunlin.node.value.encoding.IntegerText;
 import dev.dunlin.node.value.encoding.Intset;
@@ -313,7 +314,7 @@ public final class SetValue extends OpenValue<SetValue> {
     ///
     /// @return whether it is new
     public boolean add(Blob member) {
-        return member.withAddress(allocator, address -> add(given.ofText(address, member.bytes())));
+        return NativeCopy.withAddress(allocator, member, address -> add(given.ofText(address, member.bytes())));
     }
 
     private boolean addToIntset(SetMember member) {

@@ -8,6 +8,7 @@ import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.offheap.OrderedTree;
 import dev.dunlin.node.offheap.OrderedTree.Tie;
 import dev.dunlin.node.offheap.ScoreTree;
@@ -406,7 +407,7 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     ///
     /// @return whether it is new
     public boolean put(Blob member, double newScore) {
-        return member.withAddress(allocator, address -> put(address, member.bytes(), newScore));
+        return NativeCopy.withAddress(allocator, member, address -> put(address, member.bytes(), newScore));
     }
 
     /// Removes an element. The caller must delete the set when it has no elements left.

@@ -2,14 +2,11 @@
 package dev.dunlin.node.value.encoding;
 
 import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Memory;
-import dev.dunlin.node.offheap.NativeCopy;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Bytes that were read from a file or a payload. Short ones are in an array. Long ones are in native memory, so that their size does not
@@ -96,17 +93,6 @@ public final class Blob {
             Memory.copyIn(array, 0, target, bytes);
         } else {
             Memory.copy(address(), target, bytes);
-        }
-    }
-
-    /// {@return the result of `use` for the address of the bytes, which are copied to native memory
-    /// for it if necessary}
-    public <T> T withAddress(Allocator allocator, LongFunction<T> use) {
-        if (memory != null) {
-            return use.apply(address());
-        }
-        try (var copy = new NativeCopy(allocator, array)) {
-            return use.apply(copy.address());
         }
     }
 }

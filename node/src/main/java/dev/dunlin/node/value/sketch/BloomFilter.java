@@ -1,6 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.sketch;
 
+import static dev.dunlin.node.keyspace.BloomFilterLayout.BITS;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.BITS_LOG2;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.BITS_PER_ITEM;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.BYTES;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.CAPACITY;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.DATA;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.ERROR_RATE;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.EXACT_SIZE;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.FILTERS;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.FILTER_BYTES;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.GROWTH;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.HASHES;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.HEADER_BYTES;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.ITEMS;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.LONG_HASHES;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.NOT_SCALING;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.OPTIONS;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.hashes;
+import static dev.dunlin.node.keyspace.BloomFilterLayout.isValid;
+import static dev.dunlin.node.keyspace.SketchType.BYTES_MAX;
+
+import dev.dunlin.node.keyspace.BloomFilterLayout;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.SketchType;
 import dev.dunlin.node.offheap.MappedBuffer;
@@ -16,17 +38,14 @@ import org.jspecify.annotations.Nullable;
 /// A scaling Bloom filter: a set whose membership test can have false positives.
 ///
 /// It is a chain of plain filters. When the last one is full, another one is added that is `growth` times as large and has half
-/// the error rate, so the error rates of all filters together stay below what was asked for:
+/// the error rate, so the error rates of all filters together stay below what was asked for.
 ///
-/// ```
-/// | code | items | filters | options | growth | filter | filter | ...
-/// filter: | capacity | error rate | hashes | bits per item | bits | log2 of bits or 0 | bytes | bytes... | items |
-/// ```
+/// [BloomFilterLayout] describes the fields.
 ///
 /// Sizes, hash functions and bit positions are those of RedisBloom, so that each can load and
 /// extend the other's filters.
 ///
-/// Limits: [SketchValue#BYTES_MAX] for the whole chain.
+/// Limits: [SketchType#BYTES_MAX] for the whole chain.
 ///
 /// Thread: owned by the node's loop.
 public final class BloomFilter extends SketchValue {
@@ -37,41 +56,7 @@ public final class BloomFilter extends SketchValue {
     public static final int FULL = 2;
     public static final int TOO_LARGE = 3;
 
-    private static final int ITEMS = 0;
-    private static final int FILTERS = 1;
-    private static final int OPTIONS = 2;
-    private static final int GROWTH = 3;
-    private static final int HEADER_BYTES = FIRST + 4 * 8;
-
-    // Offsets in a filter.
-    private static final int CAPACITY = 0;
-    private static final int ERROR_RATE = 8;
-    private static final int HASHES = 16;
-    private static final int BITS_PER_ITEM = 24;
-    private static final int BITS = 32;
-    private static final int BITS_LOG2 = 40;
-    private static final int BYTES = 48;
-    private static final int DATA = 56;
-
-    /// The number of items comes after the data.
-    private static final int FILTER_BYTES = DATA + 8;
-
-    /// Options: sizes are not rounded to powers of two.
-    private static final int EXACT_SIZE = 1;
-
-    /// Hashes have 64 bits.
-    private static final int LONG_HASHES = 4;
-
-    private static final int NOT_SCALING = 8;
-    private static final int OPTIONS_ALL = 15;
-
-    private static final int FILTERS_MAX = 1000;
-
-    /// The smallest error rate that a double can represent needs fewer.
-    private static final int HASHES_MAX = 1100;
-
     private static final long SEED = 0xc6a4a7935bd1e995L;
-    private static final double LN_2 = 0.693147180559945;
     private static final double LN_2_SQUARED = 0.480453013918201;
     private static final double TIGHTENING = 0.5;
 
@@ -124,10 +109,6 @@ public final class BloomFilter extends SketchValue {
         Memory.putLong(filter + BITS_PER_ITEM, Double.doubleToRawLongBits(bitsPerItem));
         Memory.putLong(filter + BITS, bytes * 8);
         Memory.putLong(filter + BYTES, bytes);
-    }
-
-    private static long hashes(double bitsPerItem) {
-        return (long) Math.ceil(LN_2 * bitsPerItem);
     }
 
     public long items() {
@@ -379,45 +360,5 @@ public final class BloomFilter extends SketchValue {
     public void load(long address, long from, int bytes) {
         beforeChange();
         Memory.copy(from, address, bytes);
-    }
-
-    /// {@return whether the fields of a value from an external source are consistent, so that no
-    /// bit is outside of it}
-    public static boolean isValid(ByteBuffer in) {
-        long filters = in.getLong(FIRST + 8 * FILTERS);
-        long options = in.getLong(FIRST + 8 * OPTIONS);
-        if (filters < 1
-                || filters > FILTERS_MAX
-                || in.limit() > BYTES_MAX
-                || (options & LONG_HASHES) == 0
-                || (options & ~OPTIONS_ALL) != 0) {
-            return false;
-        }
-        long items = 0;
-        int filter = HEADER_BYTES;
-        for (long i = 0; i < filters; i++) {
-            int data = (int) in.getLong(filter + BYTES);
-            if (!isValidFilter(in, filter, data)) {
-                return false;
-            }
-            items += in.getLong(filter + DATA + data);
-            filter += FILTER_BYTES + data;
-        }
-        return items == in.getLong(FIRST + 8 * ITEMS);
-    }
-
-    private static boolean isValidFilter(ByteBuffer in, int filter, int data) {
-        double errorRate = in.getDouble(filter + ERROR_RATE);
-        long log2 = in.getLong(filter + BITS_LOG2);
-        return data > 0
-                && errorRate > 0
-                && errorRate < 1
-                && in.getLong(filter + BITS) == data * 8L
-                && log2 >= 0
-                && log2 < 63
-                && 1L << log2 <= data * 8L
-                && in.getLong(filter + HASHES) == hashes(in.getDouble(filter + BITS_PER_ITEM))
-                && in.getLong(filter + HASHES) > 0
-                && in.getLong(filter + HASHES) <= HASHES_MAX;
     }
 }

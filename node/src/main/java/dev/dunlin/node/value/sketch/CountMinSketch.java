@@ -1,42 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.sketch;
 
+import static dev.dunlin.node.keyspace.CountMinSketchLayout.BYTES;
+import static dev.dunlin.node.keyspace.CountMinSketchLayout.COUNT;
+import static dev.dunlin.node.keyspace.CountMinSketchLayout.COUNTERS;
+import static dev.dunlin.node.keyspace.CountMinSketchLayout.DEPTH;
+import static dev.dunlin.node.keyspace.CountMinSketchLayout.WIDTH;
+import static dev.dunlin.node.keyspace.SketchType.FIRST;
+
+import dev.dunlin.node.keyspace.CountMinSketchLayout;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.SketchType;
 import dev.dunlin.node.offheap.Memory;
-import java.nio.ByteBuffer;
 
 /// A count-min sketch: counts items, sometimes too high, never too low.
 ///
 /// It is a table of counters of 32 bits. An item has one counter in each row, which others may share, so the lowest of them is
 /// nearest to the truth. Hash functions and layout are those of RedisBloom.
 ///
-/// ```
-/// | code | width | depth | count of all items | bytes | row | row | ...
-/// ```
+/// [CountMinSketchLayout] describes the fields.
 ///
 /// Thread: owned by the node's loop.
 public final class CountMinSketch extends SketchValue {
     /// The highest count; a counter that has reached it stays there.
     public static final long COUNT_MAX = 0xFFFF_FFFFL;
 
-    private static final int WIDTH = 0;
-    private static final int DEPTH = 1;
-    private static final int COUNT = 2;
-    private static final int BYTES = 3;
-    private static final int COUNTERS = FIRST + 4 * 8;
-
     public CountMinSketch(Keyspace keyspace) {
         super(keyspace, SketchType.COUNT_MIN_SKETCH);
     }
 
-    /// {@return how long a new value of this shape is; may be more than is allowed}
-    public static long bytesFor(long width, long depth) {
-        long cells = Math.multiplyHigh(width, depth) == 0 ? width * depth : -1;
-        return cells < 0 || cells > BYTES_MAX ? Long.MAX_VALUE : COUNTERS + cells * Integer.BYTES;
-    }
-
-    /// Prepares a value that was created with [#bytesFor] bytes.
+    /// Prepares a value that was created with [CountMinSketchLayout#bytesFor] bytes.
     public void initialize(long width, long depth) {
         field(WIDTH, width);
         field(DEPTH, depth);
@@ -126,12 +119,5 @@ public final class CountMinSketch extends SketchValue {
             sum = Math.addExact(sum, Math.multiplyExact(count, weights[i]));
         }
         return sum;
-    }
-
-    /// {@return whether the fields of a value from elsewhere fit together}
-    public static boolean isValid(ByteBuffer in) {
-        long width = in.getLong(FIRST + 8 * WIDTH);
-        long depth = in.getLong(FIRST + 8 * DEPTH);
-        return width > 0 && depth > 0 && bytesFor(width, depth) == in.limit();
     }
 }

@@ -1,6 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.sketch;
 
+import static dev.dunlin.node.keyspace.CuckooFilterLayout.BUCKETS;
+import static dev.dunlin.node.keyspace.CuckooFilterLayout.BUCKET_SIZE;
+import static dev.dunlin.node.keyspace.CuckooFilterLayout.DATA;
+import static dev.dunlin.node.keyspace.CuckooFilterLayout.DELETED;
+import static dev.dunlin.node.keyspace.CuckooFilterLayout.EXPANSION;
+import static dev.dunlin.node.keyspace.CuckooFilterLayout.FILTERS;
+import static dev.dunlin.node.keyspace.CuckooFilterLayout.HEADER_BYTES;
+import static dev.dunlin.node.keyspace.CuckooFilterLayout.ITEMS;
+import static dev.dunlin.node.keyspace.CuckooFilterLayout.ITERATIONS;
+import static dev.dunlin.node.keyspace.CuckooFilterLayout.U16_MAX;
+import static dev.dunlin.node.keyspace.CuckooFilterLayout.isValid;
+import static dev.dunlin.node.keyspace.SketchType.BYTES_MAX;
+
+import dev.dunlin.node.keyspace.CuckooFilterLayout;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.SketchType;
 import dev.dunlin.node.offheap.MappedBuffer;
@@ -18,10 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// both are full, another fingerprint can be moved to its other bucket without knowing its item. If that does not help either,
 /// another filter is added to the chain.
 ///
-/// ```
-/// | code | filters | buckets | items | deleted | bucket size | iterations | expansion | filter | filter | ...
-/// filter: | buckets | bytes | bucket | bucket | ...
-/// ```
+/// [CuckooFilterLayout] describes the fields.
 ///
 /// Hash functions and places are those of RedisBloom, so that either can go on with a filter of the other.
 ///
@@ -33,23 +44,8 @@ public final class CuckooFilter extends SketchValue {
     public static final int FULL = -1;
     public static final int TOO_LARGE = -2;
 
-    public static final int BUCKET_SIZE_MAX = 255;
-    public static final int U16_MAX = 65535;
-
     /// Length of what [#dumpedHeader] returns.
     public static final int DUMPED_HEADER_BYTES = 38;
-
-    private static final int FILTERS = 0;
-    private static final int BUCKETS = 1;
-    private static final int ITEMS = 2;
-    private static final int DELETED = 3;
-    private static final int BUCKET_SIZE = 4;
-    private static final int ITERATIONS = 5;
-    private static final int EXPANSION = 6;
-    private static final int HEADER_BYTES = FIRST + 7 * 8;
-
-    /// Offset of the buckets in a filter.
-    private static final int DATA = 16;
 
     private static final long ALTERNATE = 0x5bd1e995L;
 
@@ -439,39 +435,5 @@ public final class CuckooFilter extends SketchValue {
             filter += DATA + data;
         }
         return false;
-    }
-
-    /// {@return whether the fields of a value from elsewhere fit together, so that no bucket is outside of it}
-    public static boolean isValid(ByteBuffer in) {
-        long filters = in.getLong(FIRST + 8 * FILTERS);
-        long bucketSize = in.getLong(FIRST + 8 * BUCKET_SIZE);
-        long iterations = in.getLong(FIRST + 8 * ITERATIONS);
-        long expansion = in.getLong(FIRST + 8 * EXPANSION);
-        if (in.limit() > BYTES_MAX
-                || filters < 1
-                || filters > U16_MAX
-                || bucketSize < 1
-                || bucketSize > BUCKET_SIZE_MAX
-                || iterations < 1
-                || iterations > U16_MAX
-                || expansion < 0
-                || expansion > U16_MAX
-                || !isPowerOfTwo(in.getLong(FIRST + 8 * BUCKETS))) {
-            return false;
-        }
-        int filter = HEADER_BYTES;
-        for (long i = 0; i < filters; i++) {
-            long buckets = in.getLong(filter);
-            long bytes = in.getLong(filter + 8);
-            if (!isPowerOfTwo(buckets) || buckets > bytes || buckets * bucketSize != bytes) {
-                return false;
-            }
-            filter += DATA + (int) bytes;
-        }
-        return true;
-    }
-
-    private static boolean isPowerOfTwo(long number) {
-        return number > 0 && Long.bitCount(number) == 1;
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.sketch;
 
+import static dev.dunlin.node.keyspace.SketchType.FIRST;
+
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.SketchType;
@@ -19,12 +21,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: owned by the node's loop.
 public abstract class SketchValue {
-    /// No value may be longer, as no string may. So each can be dumped, and sent to another node.
-    public static final int BYTES_MAX = 512 << 20;
-
-    /// Where the first field is, after the type code.
-    static final int FIRST = 1;
-
     private final Allocator allocator;
     private final SketchType type;
 

@@ -1,10 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.sketch;
 
+import static dev.dunlin.node.keyspace.SketchType.FIRST;
+import static dev.dunlin.node.keyspace.TDigestLayout.COMPRESSION;
+import static dev.dunlin.node.keyspace.TDigestLayout.MAX;
+import static dev.dunlin.node.keyspace.TDigestLayout.MERGED;
+import static dev.dunlin.node.keyspace.TDigestLayout.MERGED_WEIGHT;
+import static dev.dunlin.node.keyspace.TDigestLayout.MERGES;
+import static dev.dunlin.node.keyspace.TDigestLayout.MIN;
+import static dev.dunlin.node.keyspace.TDigestLayout.NEW;
+import static dev.dunlin.node.keyspace.TDigestLayout.NEW_WEIGHT;
+import static dev.dunlin.node.keyspace.TDigestLayout.NODES;
+import static dev.dunlin.node.keyspace.TDigestLayout.ROOM;
+import static dev.dunlin.node.keyspace.TDigestLayout.roomFor;
+
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.SketchType;
+import dev.dunlin.node.keyspace.TDigestLayout;
 import dev.dunlin.node.offheap.Memory;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 
@@ -14,22 +27,10 @@ import java.util.Comparator;
 /// weight. New ones are only buffered, and merged when there is no more room or a query needs them.
 /// Formulas and limits are those of RedisBloom.
 ///
-/// ```
-/// | code | compression | min | max | room | merged nodes | new nodes | merges | merged weight | new weight | mean... | weight... |
-/// ```
+/// [TDigestLayout] describes the fields.
 ///
 /// Thread: owned by the node's loop.
 public final class TDigest extends SketchValue {
-    private static final int COMPRESSION = 0;
-    private static final int MIN = 1;
-    private static final int MAX = 2;
-    private static final int ROOM = 3;
-    private static final int MERGED = 4;
-    private static final int NEW = 5;
-    private static final int MERGES = 6;
-    private static final int MERGED_WEIGHT = 7;
-    private static final int NEW_WEIGHT = 8;
-    private static final int NODES = FIRST + 9 * 8;
 
     /// What the structure of RedisBloom takes besides the nodes, as TDIGEST.INFO reports it.
     private static final int REPORTED_HEADER_BYTES = 8;
@@ -38,19 +39,10 @@ public final class TDigest extends SketchValue {
         super(keyspace, SketchType.T_DIGEST);
     }
 
-    private static long room(long compression) {
-        return 6 * compression + 10;
-    }
-
-    /// {@return how long a new value is; may be more than is allowed}
-    public static long bytesFor(long compression) {
-        return compression > BYTES_MAX ? Long.MAX_VALUE : NODES + 16 * room(compression);
-    }
-
-    /// Prepares a value that was created with [#bytesFor] bytes.
+    /// Prepares a value that was created with [TDigestLayout#bytesFor] bytes.
     public void initialize(long compression) {
         set(COMPRESSION, (double) compression);
-        field(ROOM, room(compression));
+        field(ROOM, roomFor(compression));
         clear();
     }
 
@@ -260,46 +252,6 @@ public final class TDigest extends SketchValue {
         put(value, NEW, 0);
         put(value, NEW_WEIGHT, 0);
         put(value, MERGES, number(value, MERGES) + 1);
-    }
-
-    /// Adds the node of a single number, which RedisBloom leaves out of its files; it is the lowest and the highest.
-    public static void addSingle(ByteBuffer in) {
-        if (in.getLong(FIRST + 8 * MERGED) == 0
-                && in.getLong(FIRST + 8 * NEW) == 1
-                && in.getDouble(FIRST + 8 * NEW_WEIGHT) == 1
-                && in.getLong(FIRST + 8 * ROOM) > 1) {
-            in.putLong(FIRST + 8 * MERGED, 1).putDouble(FIRST + 8 * MERGED_WEIGHT, 1);
-            in.putLong(FIRST + 8 * NEW, 0).putDouble(FIRST + 8 * NEW_WEIGHT, 0);
-            in.putDouble(NODES, in.getDouble(FIRST + 8 * MIN));
-            in.putDouble(NODES + 8 * (int) in.getLong(FIRST + 8 * ROOM), 1);
-        }
-    }
-
-    /// {@return whether the fields of a value from elsewhere fit together}
-    public static boolean isValid(ByteBuffer in) {
-        double compression = in.getDouble(FIRST + 8 * COMPRESSION);
-        long room = in.getLong(FIRST + 8 * ROOM);
-        long merged = in.getLong(FIRST + 8 * MERGED);
-        double weight = in.getDouble(FIRST + 8 * MERGED_WEIGHT);
-        if (in.limit() > BYTES_MAX
-                || !(compression >= 1 && compression <= BYTES_MAX)
-                || room != room((long) compression)
-                || in.getLong(FIRST + 8 * NEW) != 0
-                || in.getLong(FIRST + 8 * NEW_WEIGHT) != 0
-                || merged < 0
-                || merged >= room - 1) {
-            return false;
-        }
-        double sum = 0;
-        for (int i = 0; i < merged; i++) {
-            double mean = in.getDouble(NODES + 8 * i);
-            double own = in.getDouble(NODES + 8 * (int) room + 8 * i);
-            if (!Double.isFinite(mean) || !(own >= 1)) {
-                return false;
-            }
-            sum += own;
-        }
-        return sum == weight && weight <= Long.MAX_VALUE;
     }
 
     /// Sorts nodes by their means. Nodes with the same mean must come in the order that RedisBloom gives them, because it decides

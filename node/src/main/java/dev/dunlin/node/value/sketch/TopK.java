@@ -1,8 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.sketch;
 
+import static dev.dunlin.node.keyspace.TopKLayout.CELLS;
+import static dev.dunlin.node.keyspace.TopKLayout.CELLS_BYTES;
+import static dev.dunlin.node.keyspace.TopKLayout.CELL_BYTES;
+import static dev.dunlin.node.keyspace.TopKLayout.CELL_COUNT;
+import static dev.dunlin.node.keyspace.TopKLayout.COUNT;
+import static dev.dunlin.node.keyspace.TopKLayout.DECAY;
+import static dev.dunlin.node.keyspace.TopKLayout.DEPTH;
+import static dev.dunlin.node.keyspace.TopKLayout.K;
+import static dev.dunlin.node.keyspace.TopKLayout.LEADER_BYTES;
+import static dev.dunlin.node.keyspace.TopKLayout.NAME_BYTES;
+import static dev.dunlin.node.keyspace.TopKLayout.RANDOM;
+import static dev.dunlin.node.keyspace.TopKLayout.WIDTH;
+
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.SketchType;
+import dev.dunlin.node.keyspace.TopKLayout;
 import dev.dunlin.node.offheap.Memory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -17,33 +31,13 @@ import org.jspecify.annotations.Nullable;
 /// An item has one cell in each row of a table. If the cell belongs to another item, that one's count may decay, the less likely
 /// the higher it is, and at 0 the cell changes hands. The leaders are a heap, the item with the lowest count first.
 ///
-/// ```
-/// | code | k | width | depth | decay | bytes | cell... | bytes | leader... | bytes, name, 0 | bytes, name, 0 | ...
-/// cell:   | fingerprint u32 | count u32 |
-/// leader: | fingerprint u32 | name's length u32 | random u64 | count u32 | unused u32 |
-/// ```
+/// [TopKLayout] describes the fields.
 ///
 /// Chance comes from the value itself, so that a replica which runs the same commands has the same value. RedisBloom has a
 /// pointer in the place of `random`, which it ignores when it reads a file.
 ///
 /// Thread: owned by the node's loop. Memory: a change in the order of leaders copies their names.
 public final class TopK extends SketchValue {
-    private static final int K = 0;
-    private static final int WIDTH = 1;
-    private static final int DEPTH = 2;
-    private static final int DECAY = 3;
-    private static final int CELLS_BYTES = 4;
-    private static final int CELLS = FIRST + 5 * 8;
-    private static final int CELL_BYTES = 8;
-
-    private static final int LEADER_BYTES = 24;
-    private static final int NAME_BYTES = 4;
-    private static final int RANDOM = 8;
-    private static final int COUNT = 16;
-
-    /// Offset of the count in a cell.
-    private static final int CELL_COUNT = 4;
-
     private static final long U32 = 0xFFFF_FFFFL;
     private static final int FINGERPRINT_SEED = 1919;
     private static final int NONE = -1;
@@ -56,14 +50,7 @@ public final class TopK extends SketchValue {
     @SuppressWarnings("ArrayRecordComponent") // The array is handed over.
     public record Leader(byte[] name, long count) {}
 
-    /// {@return how long a new value of this shape is; may be more than is allowed}
-    public static long bytesFor(long k, long width, long depth) {
-        double bytes =
-                CELLS + (double) width * depth * CELL_BYTES + 8 + (double) k * (LEADER_BYTES + 9);
-        return bytes > BYTES_MAX ? Long.MAX_VALUE : (long) bytes;
-    }
-
-    /// Prepares a value that was created with [#bytesFor] bytes.
+    /// Prepares a value that was created with [TopKLayout#bytesFor] bytes.
     public void initialize(long k, long width, long depth, double decay) {
         field(K, k);
         field(WIDTH, width);
@@ -320,35 +307,5 @@ public final class TopK extends SketchValue {
         }
         leaders.sort(Comparator.comparingLong(Leader::count).reversed());
         return leaders;
-    }
-
-    /// {@return whether the fields of a value from elsewhere fit together}
-    public static boolean isValid(ByteBuffer in) {
-        long k = in.getLong(FIRST + 8 * K);
-        long width = in.getLong(FIRST + 8 * WIDTH);
-        long depth = in.getLong(FIRST + 8 * DEPTH);
-        double decay = in.getDouble(FIRST + 8 * DECAY);
-        if (in.limit() > BYTES_MAX
-                || k < 1
-                || width < 1
-                || depth < 1
-                || !(decay > 0 && decay <= 1)
-                || bytesFor(k, width, depth) > BYTES_MAX
-                || in.getLong(FIRST + 8 * CELLS_BYTES) != width * depth * CELL_BYTES) {
-            return false;
-        }
-        int leaders = CELLS + (int) (width * depth * CELL_BYTES);
-        if (in.getLong(leaders) != k * LEADER_BYTES) {
-            return false;
-        }
-        int name = leaders + 8 + (int) k * LEADER_BYTES;
-        for (long i = 0; i < k; i++) {
-            int bytes = (int) in.getLong(name);
-            if (bytes < 1) {
-                return false;
-            }
-            name += 8 + bytes;
-        }
-        return true;
     }
 }

@@ -6,6 +6,7 @@ import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.StreamLayout;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.offheap.NodeChain;
 import dev.dunlin.node.value.encoding.Blob;
 import dev.dunlin.node.value.encoding.ListpackElement;
@@ -168,8 +169,8 @@ final class StreamNodes {
     /// Adds a node that already contains entries.
     void append(long stream, long ms, long seq, Blob listpack) {
         int filled =
-                listpack.withAddress(
-                        allocator,
+                NativeCopy.withAddress(
+                        allocator, listpack,
                         address -> {
                             int node = chains.allocate(NO_FLAGS, listpacks.nodeBytesMax(address));
                             chains.bytes(

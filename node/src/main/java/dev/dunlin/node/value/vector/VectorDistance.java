@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.vector;
 
+import dev.dunlin.node.keyspace.VectorSetFormat;
 import dev.dunlin.node.offheap.Memory;
 
 /// Distances from one stored vector to others: 0 for the same direction, 1 for a right angle, 2 for opposite directions.
@@ -33,8 +34,8 @@ final class VectorDistance {
         quantization = newQuantization;
         dimension = newDimension;
         switch (quantization) {
-            case VectorMath.PLAIN -> floats = new float[dimension];
-            case VectorMath.BYTES -> {
+            case VectorSetFormat.PLAIN -> floats = new float[dimension];
+            case VectorSetFormat.BYTES -> {
                 bytes = new byte[dimension];
                 otherBytes = new byte[dimension];
             }
@@ -46,12 +47,12 @@ final class VectorDistance {
     void from(long vector, float range) {
         fromRange = range;
         switch (quantization) {
-            case VectorMath.PLAIN -> {
+            case VectorSetFormat.PLAIN -> {
                 for (int i = 0; i < dimension; i++) {
                     floats[i] = Float.intBitsToFloat(Memory.getInt(vector + 4L * i));
                 }
             }
-            case VectorMath.BYTES -> Memory.copyOut(vector, bytes, 0, dimension);
+            case VectorSetFormat.BYTES -> Memory.copyOut(vector, bytes, 0, dimension);
             default -> {
                 for (int i = 0; i < words.length; i++) {
                     words[i] = Memory.getLong(vector + 8L * i);
@@ -62,9 +63,9 @@ final class VectorDistance {
 
     float to(long vector, float range) {
         return switch (quantization) {
-            case VectorMath.PLAIN ->
+            case VectorSetFormat.PLAIN ->
                     1 - (dimension <= EXACT_MAX ? exactProduct(vector) : product(vector));
-            case VectorMath.BYTES -> {
+            case VectorSetFormat.BYTES -> {
                 if (fromRange == 0 || range == 0) {
                     yield 1;
                 }

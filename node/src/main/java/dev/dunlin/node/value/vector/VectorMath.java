@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.vector;
 
+import static dev.dunlin.node.keyspace.VectorSetFormat.BYTES;
+import static dev.dunlin.node.keyspace.VectorSetFormat.PLAIN;
+import static dev.dunlin.node.keyspace.VectorSetFormat.reductionScale;
+import static dev.dunlin.node.keyspace.VectorSetFormat.reductionWeight;
+
 import dev.dunlin.node.offheap.Memory;
 
 /// Arithmetic on vectors: how they are shortened and stored. Rounding is that of Redis, so that scores are the same.
@@ -13,10 +18,6 @@ import dev.dunlin.node.offheap.Memory;
 ///
 /// Thread: stateless.
 public final class VectorMath {
-    public static final int PLAIN = 0;
-    public static final int BYTES = 1;
-    public static final int BITS = 2;
-
     static final int BYTE_STEPS = 127;
 
     private VectorMath() {}
@@ -115,15 +116,5 @@ public final class VectorMath {
             reduced[i] = sum;
         }
         return reduced;
-    }
-
-    /// {@return how much an old component counts for a new one, before its sign}
-    public static float reductionScale(int inputDimension) {
-        return (float) (1.0 / Math.sqrt(inputDimension));
-    }
-
-    /// {@return how much old component `input` counts for new component `output`}
-    public static float reductionWeight(int output, int input, float scale) {
-        return (Integer.bitCount(output & input) & 1) == 0 ? scale : -scale;
     }
 }

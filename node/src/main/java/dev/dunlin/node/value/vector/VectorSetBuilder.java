@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.vector;
 
+import static dev.dunlin.node.keyspace.VectorSetFormat.SET_BYTES;
+
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.VectorLayout;
+import dev.dunlin.node.keyspace.VectorSetFormat;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.Memory;
@@ -15,18 +18,10 @@ import java.util.List;
 /// An element names its neighbours by id. It is linked with those that have already come, and the others are linked with it when
 /// they come. So links go both ways whatever the file says.
 ///
-/// Each element is three blobs: its name, its attribute, and this:
-///
-/// ```
-/// the set:      i32 dimension | i32 dimension of the input or 0 | u16 links | u8 quantization | i64 elements |
-/// the element:  i64 id | f32 length | f32 range | u8 top layer | vector | for each layer: u16 count | i64 id ...
-/// ```
+/// [VectorSetFormat] describes the three blobs of an element.
 ///
 /// Thread: owned by the node's loop; one set at a time.
 public final class VectorSetBuilder {
-    /// Bytes of the third blob that describe the set.
-    public static final int SET_BYTES = 19;
-
     private final Allocator allocator;
     private final VectorGraph graph;
     private final IdMap ids = new IdMap();

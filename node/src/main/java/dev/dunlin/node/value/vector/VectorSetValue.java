@@ -22,10 +22,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: owned by the node's loop.
 public final class VectorSetValue extends OpenValue<VectorSetValue> {
-    public static final int DIMENSION_MAX = 1 << 16;
-    public static final int LINKS_MIN = 4;
-    public static final int LINKS_MAX = 4096;
-
     /// A search keeps a few more candidates than requested. That costs little, and finds more when
     /// few are wanted.
     private static final int MORE_CANDIDATES = 8;

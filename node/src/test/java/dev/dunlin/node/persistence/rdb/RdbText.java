@@ -15,23 +15,23 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// RDB files and values as text, in the same form as the expected texts next to the captured files.
-final class RdbText {
+public final class RdbText {
     private RdbText() {}
 
-    static byte[] bytes(String text) {
+    public static byte[] bytes(String text) {
         return text.getBytes(ISO_8859_1);
     }
 
-    static String hex(byte[] bytes) {
+    public static String hex(byte[] bytes) {
         return bytes.length == 0 ? "-" : HexFormat.of().formatHex(bytes);
     }
 
-    static byte[] unhex(String hex) {
+    public static byte[] unhex(String hex) {
         return HexFormat.of().parseHex(hex.replaceAll("[ |]", ""));
     }
 
     /// The lines of a resource of this package, without comments.
-    static List<String> lines(String resource) throws IOException {
+    public static List<String> lines(String resource) throws IOException {
         try (InputStream in = RdbText.class.getResourceAsStream(resource)) {
             return new String(requireNonNull(in, resource).readAllBytes(), ISO_8859_1)
                     .lines()
@@ -40,17 +40,17 @@ final class RdbText {
         }
     }
 
-    static byte[] file(String resource) throws IOException {
+    public static byte[] file(String resource) throws IOException {
         return unhex(lines(resource + ".hex").stream().collect(Collectors.joining()));
     }
 
     /// Reads a whole file; each entry becomes `db key expiry type element...`.
-    static List<String> entries(byte[] file) throws IOException {
+    public static List<String> entries(byte[] file) throws IOException {
         return entries(
                 new RdbReader(RdbSource.of(new ByteArrayInputStream(file)), RdbLimits.DEFAULT));
     }
 
-    static List<String> entries(RdbReader reader) throws IOException {
+    public static List<String> entries(RdbReader reader) throws IOException {
         List<String> lines = new ArrayList<>();
         for (RdbRecord record = reader.next();
                 !(record instanceof RdbRecord.End);
@@ -70,7 +70,7 @@ final class RdbText {
     }
 
     /// The type in Redis's words, then the elements; sorted where the order has no meaning.
-    static String value(RdbValue value) throws IOException {
+    public static String value(RdbValue value) throws IOException {
         List<String> elements = new ArrayList<>();
         switch (value) {
             case RdbValue.StringBytes string -> {
@@ -155,7 +155,7 @@ final class RdbText {
         return elements.stream().sorted().collect(Collectors.joining(" "));
     }
 
-    static String hex(Blob bytes) {
+    public static String hex(Blob bytes) {
         return hex(bytes.array());
     }
 }

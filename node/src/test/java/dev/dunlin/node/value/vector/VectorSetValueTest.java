@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
+import dev.dunlin.node.keyspace.VectorSetFormat;
 import dev.dunlin.node.offheap.DebugAllocator;
 import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.SlabAllocator;
@@ -76,7 +77,7 @@ class VectorSetValueTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {VectorMath.PLAIN, VectorMath.BYTES})
+    @ValueSource(ints = {VectorSetFormat.PLAIN, VectorSetFormat.BYTES})
     void givenManyChanges_whenSearched_thenNearlyAllNeighboursAreFound(int quantization) {
         try (keyspace) {
             int keyBytes = nameOf(0);
