@@ -17,6 +17,7 @@
 
   <modules>
     <module>clusterbus</module>
+    <module>formats</module>
     <module>node</module>
     <module>testing</module>
     <module>controlplane</module>
@@ -111,6 +112,17 @@
       <dependency>
         <groupId>dev.dunlin</groupId>
         <artifactId>dunlin-clusterbus</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.dunlin</groupId>
+        <artifactId>dunlin-formats</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dunlin</groupId>
+        <artifactId>dunlin-formats</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>

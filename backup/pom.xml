@@ -16,16 +16,9 @@
       <groupId>dev.dunlin</groupId>
       <artifactId>dunlin-clusterbus</artifactId>
     </dependency>
-    <!-- For its readers of files. Its native transports must stay off the class path of clusterctl's control plane. -->
     <dependency>
       <groupId>dev.dunlin</groupId>
-      <artifactId>dunlin-node</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>dunlin-formats</artifactId>
     </dependency>
     <!-- For logins and the parser of CLUSTER NODES. -->
     <dependency>

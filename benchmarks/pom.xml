@@ -14,6 +14,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.dunlin</groupId>
+      <artifactId>dunlin-formats</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.dunlin</groupId>
       <artifactId>dunlin-node</artifactId>
     </dependency>
     <dependency>

@@ -40,6 +40,11 @@
       </dependency>
       <dependency>
         <groupId>dev.dunlin</groupId>
+        <artifactId>dunlin-formats</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dunlin</groupId>
         <artifactId>dunlin-node</artifactId>
         <version>${project.version}</version>
       </dependency>

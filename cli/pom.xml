@@ -127,6 +127,18 @@
             </exclusion>
           </exclusions>
         </dependency>
+        <!-- Tests start nodes, so `-pl cli -am` must build the node. Its native transports must stay off the class path. -->
+        <dependency>
+          <groupId>dev.dunlin</groupId>
+          <artifactId>dunlin-node</artifactId>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

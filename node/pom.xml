@@ -22,6 +22,10 @@
       <artifactId>dunlin-clusterbus</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.dunlin</groupId>
+      <artifactId>dunlin-formats</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-buffer</artifactId>
     </dependency>
@@ -170,7 +174,7 @@
   </build>
 
   <profiles>
-    <!-- Tests use what clusterbus has for its own; the launchers build without any tests, so there is no such jar then. -->
+    <!-- Tests use the test kits of clusterbus and formats; the launchers build without any tests, so there are no such jars then. -->
     <profile>
       <id>testkit</id>
       <activation>
@@ -182,6 +186,12 @@
         <dependency>
           <groupId>dev.dunlin</groupId>
           <artifactId>dunlin-clusterbus</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.dunlin</groupId>
+          <artifactId>dunlin-formats</artifactId>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

@@ -91,6 +91,10 @@
                   <shadedPattern>dev.dunlin.shaded.clusterbus</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>dev.dunlin.formats</pattern>
+                  <shadedPattern>dev.dunlin.shaded.formats</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>dev.dunlin.node</pattern>
                   <shadedPattern>dev.dunlin.shaded.node</shadedPattern>
                 </relocation>

@@ -9,10 +9,10 @@ project_version() {
 # The modules whose sources are in a module's jar and target/lib.
 sources_of() {
   case $1 in
-    node) echo "clusterbus node" ;;
-    cli) echo "clusterbus node controlplane backup cli" ;;
+    node) echo "clusterbus formats node" ;;
+    cli) echo "clusterbus formats controlplane backup cli" ;;
     chaos-tests) echo "testcontainers chaos-tests" ;;
-    *) echo "clusterbus node $1" ;;
+    *) echo "clusterbus formats node $1" ;;
   esac
 }
 

@@ -12,7 +12,7 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.store.Digests;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.node.persistence.rdb.RdbFormatException;
+import dev.dunlin.formats.rdb.RdbFormatException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

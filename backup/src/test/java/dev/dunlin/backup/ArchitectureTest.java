@@ -16,6 +16,14 @@ class ArchitectureTest {
             slices().matching("dev.dunlin.(**)").should().beFreeOfCycles();
 
     @ArchTest
+    static final ArchRule BACKUP_KNOWS_NO_NODE =
+            noClasses()
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("dev.dunlin.node..")
+                    .because("it needs only the formats, and works with redis-server too");
+
+    @ArchTest
     static final ArchRule S3_STAYS_IN_ITS_CLASSES =
             noClasses()
                     .that()

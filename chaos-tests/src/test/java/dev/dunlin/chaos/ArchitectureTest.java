@@ -41,6 +41,7 @@ class ArchitectureTest {
                     .dependOnClassesThat()
                     .resideInAnyPackage(
                             "dev.dunlin.node..",
+                            "dev.dunlin.formats..",
                             "dev.dunlin.clusterbus..",
                             "dev.dunlin.controlplane..",
                             "redis.clients..",

@@ -3,7 +3,7 @@ package dev.dunlin.test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.config.ConfigWords;
+import dev.dunlin.formats.codec.ConfigWords;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

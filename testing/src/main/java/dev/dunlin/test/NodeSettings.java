@@ -3,9 +3,9 @@ package dev.dunlin.test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.formats.codec.ConfigWords;
 import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.ConfigException;
-import dev.dunlin.node.config.ConfigWords;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;

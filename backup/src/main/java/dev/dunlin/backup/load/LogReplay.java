@@ -3,7 +3,7 @@ package dev.dunlin.backup.load;
 
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.node.persistence.rdb.ValueCommands;
+import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

@@ -3,7 +3,7 @@ package dev.dunlin.backup.load;
 
 import dev.dunlin.backup.server.Link;
 import dev.dunlin.backup.server.Shard;
-import dev.dunlin.node.persistence.rdb.ValueCommands;
+import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayDeque;

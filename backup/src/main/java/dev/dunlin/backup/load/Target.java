@@ -7,7 +7,7 @@ import dev.dunlin.backup.server.ServerInfo;
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.backup.server.Shard;
 import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.node.persistence.rdb.ValueCommands;
+import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

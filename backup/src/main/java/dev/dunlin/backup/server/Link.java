@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.controlplane.topology.HostPort;
-import dev.dunlin.node.persistence.rdb.RdbLimits;
-import dev.dunlin.node.persistence.rdb.ValueCommands;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.ValueCommands;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;

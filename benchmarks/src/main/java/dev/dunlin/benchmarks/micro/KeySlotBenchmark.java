@@ -3,8 +3,8 @@ package dev.dunlin.benchmarks.micro;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.keyspace.KeySlot;
-import dev.dunlin.node.offheap.Memory;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.TimeUnit;

@@ -3,7 +3,7 @@ package dev.dunlin.node.acl;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
+import dev.dunlin.formats.memory.MappedBuffer;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.ClientLine;
 import dev.dunlin.node.command.args.CommandException;
@@ -10,7 +11,6 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.eviction.ClientLimit;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.heap.HeapWatch;
-import dev.dunlin.node.offheap.MappedBuffer;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import io.netty.buffer.ByteBuf;

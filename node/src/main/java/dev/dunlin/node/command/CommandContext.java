@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
@@ -16,7 +17,6 @@ import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.persistence.rdb.RdbEncoder;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.Values;
 import java.nio.charset.StandardCharsets;

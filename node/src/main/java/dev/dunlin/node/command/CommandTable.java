@@ -4,10 +4,10 @@ package dev.dunlin.node.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.acl.Catalog;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.config.Settings;
-import dev.dunlin.node.offheap.Memory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.formats.rdb.DumpPayload;
+import dev.dunlin.formats.rdb.FieldTimesTrailer;
+import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.keyspace.TimedHash;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.persistence.rdb.DumpPayload;
-import dev.dunlin.node.persistence.rdb.FieldTimesTrailer;
-import dev.dunlin.node.persistence.rdb.RdbEncoder;
 import dev.dunlin.node.persistence.snapshot.EntryWriter;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.DataFormat;

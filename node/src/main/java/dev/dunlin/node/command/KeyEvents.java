@@ -3,10 +3,10 @@ package dev.dunlin.node.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.PubSub;
 import io.netty.buffer.ByteBuf;

@@ -3,7 +3,7 @@ package dev.dunlin.node.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 

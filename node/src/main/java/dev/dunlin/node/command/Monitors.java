@@ -3,10 +3,10 @@ package dev.dunlin.node.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.Secrets;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.pubsub.Subscriber;
 import io.netty.buffer.ByteBuf;

@@ -4,6 +4,7 @@ package dev.dunlin.node.config;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.formats.codec.ConfigWords;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

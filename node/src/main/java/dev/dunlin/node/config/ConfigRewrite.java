@@ -4,6 +4,7 @@ package dev.dunlin.node.config;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.formats.codec.ConfigWords;
 import dev.dunlin.node.config.SettingType.FileLine;
 import java.io.IOException;
 import java.nio.file.Files;

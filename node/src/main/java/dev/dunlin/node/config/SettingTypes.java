@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.config;
 
+import dev.dunlin.formats.codec.ConfigWords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -2,6 +2,7 @@
 package dev.dunlin.node.config;
 
 import dev.dunlin.clusterbus.model.NodeAddress;
+import dev.dunlin.formats.codec.ConfigWords;
 import dev.dunlin.node.config.SettingTypes.Single;
 import java.util.List;
 import java.util.Locale;

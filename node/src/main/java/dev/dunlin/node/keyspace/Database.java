@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.keyspace;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.NodeChain;
 import dev.dunlin.node.offheap.RefList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.keyspace;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 
 /// The hash slot of a key in native memory: CRC16 of its hash tag, or of all of it (cluster specification, Key distribution model).
 ///

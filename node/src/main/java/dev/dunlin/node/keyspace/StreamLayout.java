@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.keyspace;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 
 /// How the parts of a stream are laid out in native memory.
 ///

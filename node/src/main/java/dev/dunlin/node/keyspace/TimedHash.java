@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.keyspace;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.Memory;
 
 /// The layout of a hash's value when its fields may expire, each with its own TTL.
 ///

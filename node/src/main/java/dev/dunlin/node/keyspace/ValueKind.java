@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.keyspace;
 
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.Memory;
 import java.util.Arrays;
 import java.util.stream.Stream;
 

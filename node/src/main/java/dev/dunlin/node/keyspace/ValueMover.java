@@ -2,10 +2,10 @@
 package dev.dunlin.node.keyspace;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.NodeChain;
 import dev.dunlin.node.offheap.OrderedTree;
 import dev.dunlin.node.offheap.ScoreTree;

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.keyspace;
 
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.rdb.VectorSetFormat;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.Memory;
 
 /// Where things are in the value of a vector set, and in the elements of its table.
 ///
@@ -49,7 +50,8 @@ public final class VectorLayout {
 
     /// {@return how many bytes each vector of a set takes}
     public static int vectorBytes(long value) {
-        return VectorSetFormat.vectorBytes(Memory.getByte(value + QUANTIZATION), Memory.getInt(value + DIMENSION));
+        return VectorSetFormat.vectorBytes(
+                Memory.getByte(value + QUANTIZATION), Memory.getInt(value + DIMENSION));
     }
 
     /// {@return whether elements of the set are still coming from a file; until then they must not move}

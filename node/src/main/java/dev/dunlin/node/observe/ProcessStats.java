@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
-import dev.dunlin.node.offheap.NativeRegion;
+import dev.dunlin.formats.memory.NativeRegion;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.offheap;
 
+import dev.dunlin.formats.memory.Memory;
+
 /// Hands out blocks of native memory, each identified by a 32-bit reference.
 ///
 /// A reference is the block's offset from the start of the region in units of 8 bytes; 0 means no block. Production uses

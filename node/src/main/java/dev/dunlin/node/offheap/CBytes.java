@@ -3,6 +3,7 @@ package dev.dunlin.node.offheap;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.formats.memory.Memory;
 import java.lang.foreign.Arena;
 
 /// Bytes for a function of the C library. A zero follows them, so they are a C string too.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.offheap;
 
+import dev.dunlin.formats.memory.CLibrary;
 import java.util.Optional;
 
 /// The order of texts in a locale of the C library. Java's own collators order differently from a Redis on the same machine.

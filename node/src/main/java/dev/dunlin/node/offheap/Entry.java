@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.offheap;
 
+import dev.dunlin.formats.memory.Memory;
+
 /// One key with its value, expiry and access statistics, as laid out in native memory.
 ///
 /// ```

@@ -2,6 +2,7 @@
 package dev.dunlin.node.offheap;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.formats.memory.Memory;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
 import java.util.function.IntUnaryOperator;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.offheap;
 
+import dev.dunlin.formats.memory.Memory;
+
 /// A 64-bit hash of a key's bytes, seeded per process so that clients cannot construct keys that collide.
 ///
 /// It uses folded multiplication: 8 bytes at a time go into a 64x64 -> 128-bit product whose halves are combined. The JIT

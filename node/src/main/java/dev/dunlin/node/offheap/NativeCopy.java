@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.offheap;
 
-import dev.dunlin.node.value.encoding.Blob;
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.memory.Memory;
 import java.util.function.LongFunction;
 
 /// The bytes of an array in a block, for code that only reads native memory. Closing frees the block.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.offheap;
 
+import dev.dunlin.formats.memory.Memory;
+
 /// Values that are a doubly linked chain of blocks in native memory: large lists, and streams.
 ///
 /// ```

@@ -2,6 +2,7 @@
 package dev.dunlin.node.offheap;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.formats.memory.Memory;
 import java.util.function.IntConsumer;
 
 /// Ordered collections of items outside the Java heap, with ranks: B+trees that know how many items are below each child.

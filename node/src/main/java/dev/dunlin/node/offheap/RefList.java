@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.offheap;
 
+import dev.dunlin.formats.memory.Memory;
 import java.util.Arrays;
 
 /// An unordered list of references that removes in constant time by moving the last one into the hole.

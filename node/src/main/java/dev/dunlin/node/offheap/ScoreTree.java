@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.offheap;
 
+import dev.dunlin.formats.memory.Memory;
+
 /// Keeps the elements of sorted sets in order: by score, and among equal scores by the bytes of their members.
 ///
 /// Payloads are references of [Entry]s whose keys are the members; the elements belong to the set's table, not to the tree.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.offheap;
 
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.memory.NativeRegion;
 import java.util.Arrays;
 
 /// The production [Allocator]: size classes in slabs of 64 KiB, large blocks in runs of pages.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.offheap;
 
+import dev.dunlin.formats.memory.Memory;
+
 /// The layout of an [OrderedTree]'s nodes: one object describes leaves, another inner nodes.
 ///
 /// ```

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
+import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.config.Version;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.aof.BaseText;
-import dev.dunlin.node.persistence.rdb.RdbWriter;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.SnapshotCut;

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
+import dev.dunlin.formats.aof.AofFormatException;
+import dev.dunlin.formats.aof.AofManifest.AofFile;
+import dev.dunlin.formats.aof.AofReader;
+import dev.dunlin.formats.aof.CommandBlock;
+import dev.dunlin.formats.aof.ManifestException;
+import dev.dunlin.formats.rdb.LoadBatch;
+import dev.dunlin.formats.rdb.LoadBatches;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.aof.AofFiles;
-import dev.dunlin.node.persistence.aof.AofFormatException;
-import dev.dunlin.node.persistence.aof.AofManifest.AofFile;
-import dev.dunlin.node.persistence.aof.AofReader;
-import dev.dunlin.node.persistence.aof.CommandBlock;
 import dev.dunlin.node.persistence.aof.HistoryTrack;
-import dev.dunlin.node.persistence.aof.ManifestException;
-import dev.dunlin.node.persistence.rdb.LoadBatch;
-import dev.dunlin.node.persistence.rdb.LoadBatches;
-import dev.dunlin.node.persistence.rdb.RdbLimits;
-import dev.dunlin.node.persistence.rdb.RdbReader;
-import dev.dunlin.node.persistence.rdb.RdbSource;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.replication.ReplicationId;
 import dev.dunlin.node.replication.SnapshotCut;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
-import dev.dunlin.node.persistence.aof.CommandBlock;
+import dev.dunlin.formats.aof.CommandBlock;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the commands of an append-only file for one load.

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
-import dev.dunlin.node.persistence.rdb.LoadBatch;
-import dev.dunlin.node.persistence.rdb.LoadBatches;
-import dev.dunlin.node.persistence.rdb.LoadStep;
-import dev.dunlin.node.persistence.rdb.RdbLimits;
-import dev.dunlin.node.persistence.rdb.RdbReader;
-import dev.dunlin.node.persistence.rdb.RdbSource;
-import dev.dunlin.node.persistence.rdb.Unsupported;
+import dev.dunlin.formats.rdb.LoadBatch;
+import dev.dunlin.formats.rdb.LoadBatches;
+import dev.dunlin.formats.rdb.LoadStep;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbSource;
+import dev.dunlin.formats.rdb.Unsupported;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

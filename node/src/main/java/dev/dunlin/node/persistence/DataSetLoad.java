@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
+import dev.dunlin.formats.rdb.LoadBatch;
+import dev.dunlin.formats.rdb.LoadBatches;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.persistence.rdb.LoadBatch;
-import dev.dunlin.node.persistence.rdb.LoadBatches;
-import dev.dunlin.node.persistence.rdb.RdbLimits;
-import dev.dunlin.node.persistence.rdb.RdbReader;
-import dev.dunlin.node.persistence.rdb.RdbSource;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.replication.ReplicationHost.LoadResult;
 import java.io.IOException;

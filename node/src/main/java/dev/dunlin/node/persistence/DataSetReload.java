@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
+import dev.dunlin.formats.rdb.LoadBatch;
+import dev.dunlin.formats.rdb.LoadBatches;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.persistence.rdb.LoadBatch;
-import dev.dunlin.node.persistence.rdb.LoadBatches;
-import dev.dunlin.node.persistence.rdb.RdbLimits;
-import dev.dunlin.node.persistence.rdb.RdbReader;
-import dev.dunlin.node.persistence.rdb.RdbSource;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.value.Values;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
+import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.persistence.rdb.RdbLimits;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.replication.ReplicationHost.LoadResult;
 import dev.dunlin.node.replication.SnapshotCut;

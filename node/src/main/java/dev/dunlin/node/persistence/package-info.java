@@ -4,8 +4,8 @@
 /// Read [DumpSaver] first, which saves the data set to the dump file; then [AppendOnlyFile], which manages the append-only file;
 /// then [StartUp], which loads one of the two when the node starts.
 ///
-/// `aof` writes and reads the files of the append-only file, `rdb` knows the RDB format, `snapshot` converts the keyspace into
-/// that format and back, and `codec` has its checksum and compression. `api` has the interfaces that commands call.
+/// `aof` writes the files of the append-only file. `snapshot` converts the keyspace into the RDB format and back. `api` has the
+/// interfaces that commands call. The formats themselves are in the module `formats`.
 @NullMarked
 package dev.dunlin.node.persistence;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.process;
 
-import dev.dunlin.node.offheap.CLibrary;
+import dev.dunlin.formats.memory.CLibrary;
 import java.lang.reflect.Proxy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

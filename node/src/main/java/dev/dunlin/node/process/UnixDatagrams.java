@@ -3,8 +3,8 @@ package dev.dunlin.node.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.formats.memory.CLibrary;
 import dev.dunlin.node.offheap.CBytes;
-import dev.dunlin.node.offheap.CLibrary;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 

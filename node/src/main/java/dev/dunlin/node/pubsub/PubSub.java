@@ -2,7 +2,7 @@
 package dev.dunlin.node.pubsub;
 
 import dev.dunlin.clusterbus.model.Bytes;
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;

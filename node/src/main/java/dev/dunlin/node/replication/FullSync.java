@@ -3,6 +3,7 @@ package dev.dunlin.node.replication;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.dunlin.formats.replication.SnapshotSink;
 import dev.dunlin.node.loop.NextTurn;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -3,6 +3,11 @@ package dev.dunlin.node.replication;
 
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.formats.replication.ProtocolViolation;
+import dev.dunlin.formats.replication.RdbTransferParser;
+import dev.dunlin.formats.replication.ReplicaStreamParser;
+import dev.dunlin.formats.replication.ReplicatedCommand;
+import dev.dunlin.formats.replication.SnapshotSink;
 import dev.dunlin.node.loop.Failures;
 import dev.dunlin.node.loop.ReceiveBuffers;
 import io.netty.bootstrap.Bootstrap;

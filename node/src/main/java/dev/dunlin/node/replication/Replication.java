@@ -3,6 +3,7 @@ package dev.dunlin.node.replication;
 
 import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.formats.replication.SnapshotSink;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.formats.replication.ReplicatedCommand;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Executor;

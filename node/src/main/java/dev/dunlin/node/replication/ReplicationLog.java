@@ -4,8 +4,8 @@ package dev.dunlin.node.replication;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.node.offheap.MappedBuffer;
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.MappedBuffer;
+import dev.dunlin.formats.memory.Memory;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Arrays;

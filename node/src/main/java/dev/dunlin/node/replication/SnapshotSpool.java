@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.formats.replication.SnapshotSink;
 import dev.dunlin.node.loop.NextTurn;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;

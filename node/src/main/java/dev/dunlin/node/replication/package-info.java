@@ -16,7 +16,7 @@
 /// ```
 ///
 /// Rules without I/O, in the order in which a link needs them: [PsyncHandshake] (replica), [PsyncDecision] (primary),
-/// [ReplicationHistory] (both), [RdbTransferParser], [ReplicaStreamParser], [ReplicaAcks] and [AckWaits], and
+/// [ReplicationHistory] (both), [ReplicaAcks] and [AckWaits], and
 /// [ReplicationCron] (what is due when).
 ///
 /// **A full sync, and why it neither loses nor repeats a write.** The following happens in one turn of the

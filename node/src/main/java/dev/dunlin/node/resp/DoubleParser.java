@@ -3,7 +3,7 @@ package dev.dunlin.node.resp;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

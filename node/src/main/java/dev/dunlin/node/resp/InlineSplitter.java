@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.resp;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 
 /// Splits an inline command into arguments, with the quoting rules of redis-cli.
 ///

@@ -3,8 +3,8 @@ package dev.dunlin.node.resp;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.node.offheap.MappedBuffer;
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.MappedBuffer;
+import dev.dunlin.formats.memory.Memory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.dunlin.node.resp;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 import org.jspecify.annotations.Nullable;
 
 /// Finds requests in received bytes, in place: RESP arrays of bulk strings, and inline commands.

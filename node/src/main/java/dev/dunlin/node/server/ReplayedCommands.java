@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.formats.aof.CommandBlock;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.CommandTable;
@@ -8,9 +10,7 @@ import dev.dunlin.node.command.PropagationErrors;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.command.log.LogWriter;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.persistence.CommandReplay;
-import dev.dunlin.node.persistence.aof.CommandBlock;
 import dev.dunlin.node.replication.ReplicationLog;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

@@ -3,6 +3,8 @@ package dev.dunlin.node.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.replication.ReplicatedCommand;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandRunner;
@@ -20,13 +22,11 @@ import dev.dunlin.node.persistence.DataSetLoad;
 import dev.dunlin.node.persistence.DumpSaver;
 import dev.dunlin.node.persistence.LoadProgress;
 import dev.dunlin.node.persistence.Snapshots;
-import dev.dunlin.node.persistence.rdb.RdbLimits;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.ReplicaOptions;
-import dev.dunlin.node.replication.ReplicatedCommand;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.ReplicationHost;
 import dev.dunlin.node.replication.SnapshotCut;

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.tools;
 
-import dev.dunlin.node.persistence.aof.AofFormatException;
-import dev.dunlin.node.persistence.aof.AofManifest;
-import dev.dunlin.node.persistence.aof.AofManifest.AofFile;
-import dev.dunlin.node.persistence.aof.AofReader;
-import dev.dunlin.node.persistence.aof.CommandBlock;
-import dev.dunlin.node.persistence.aof.ManifestException;
-import dev.dunlin.node.persistence.aof.ManifestText;
-import dev.dunlin.node.persistence.rdb.RdbFormatException;
-import dev.dunlin.node.persistence.rdb.RdbLimits;
-import dev.dunlin.node.persistence.rdb.RdbReader;
-import dev.dunlin.node.persistence.rdb.RdbRecord;
-import dev.dunlin.node.persistence.rdb.RdbSource;
+import dev.dunlin.formats.aof.AofFormatException;
+import dev.dunlin.formats.aof.AofManifest;
+import dev.dunlin.formats.aof.AofManifest.AofFile;
+import dev.dunlin.formats.aof.AofReader;
+import dev.dunlin.formats.aof.CommandBlock;
+import dev.dunlin.formats.aof.ManifestException;
+import dev.dunlin.formats.aof.ManifestText;
+import dev.dunlin.formats.rdb.RdbFormatException;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbRecord;
+import dev.dunlin.formats.rdb.RdbSource;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;

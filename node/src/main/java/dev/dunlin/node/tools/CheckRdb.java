@@ -3,14 +3,14 @@ package dev.dunlin.node.tools;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.node.persistence.rdb.RdbFormatException;
-import dev.dunlin.node.persistence.rdb.RdbLimits;
-import dev.dunlin.node.persistence.rdb.RdbReader;
-import dev.dunlin.node.persistence.rdb.RdbRecord;
-import dev.dunlin.node.persistence.rdb.RdbSource;
-import dev.dunlin.node.persistence.rdb.RdbType;
-import dev.dunlin.node.persistence.rdb.RdbValue;
-import dev.dunlin.node.persistence.rdb.Unsupported;
+import dev.dunlin.formats.rdb.RdbFormatException;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbRecord;
+import dev.dunlin.formats.rdb.RdbSource;
+import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.formats.rdb.RdbValue;
+import dev.dunlin.formats.rdb.Unsupported;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.warmup;
 
-import dev.dunlin.node.offheap.CLibrary;
+import dev.dunlin.formats.memory.CLibrary;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

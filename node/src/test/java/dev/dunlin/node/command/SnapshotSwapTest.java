@@ -3,13 +3,13 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.rdb.LoadBatch;
+import dev.dunlin.formats.rdb.LoadBatches;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbSource;
+import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.command.server.DataSetDigest;
-import dev.dunlin.node.persistence.rdb.LoadBatch;
-import dev.dunlin.node.persistence.rdb.LoadBatches;
-import dev.dunlin.node.persistence.rdb.RdbLimits;
-import dev.dunlin.node.persistence.rdb.RdbReader;
-import dev.dunlin.node.persistence.rdb.RdbSource;
-import dev.dunlin.node.persistence.rdb.RdbWriter;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;

@@ -3,6 +3,7 @@ package dev.dunlin.node.eviction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.keyspace.AccessStamp;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.KeySlot;
@@ -10,7 +11,6 @@ import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.DebugAllocator;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.SlabAllocator;
 import java.util.HashSet;
 import java.util.Set;

@@ -3,6 +3,7 @@ package dev.dunlin.node.offheap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.memory.Memory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -3,6 +3,7 @@ package dev.dunlin.node.offheap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.Comparator;

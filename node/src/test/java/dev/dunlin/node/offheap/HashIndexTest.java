@@ -4,6 +4,7 @@ package dev.dunlin.node.offheap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.memory.Memory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

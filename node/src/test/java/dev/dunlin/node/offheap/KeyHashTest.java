@@ -3,6 +3,8 @@ package dev.dunlin.node.offheap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.memory.NativeRegion;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,6 +4,8 @@ package dev.dunlin.node.offheap;
 import static dev.dunlin.node.offheap.PageAllocator.PAGE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.memory.NativeRegion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.testkit.Await;
+import dev.dunlin.formats.replication.RespText;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;

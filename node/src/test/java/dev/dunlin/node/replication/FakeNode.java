@@ -3,6 +3,9 @@ package dev.dunlin.node.replication;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.formats.replication.ReplicaStreamParser;
+import dev.dunlin.formats.replication.ReplicatedCommand;
+import dev.dunlin.formats.replication.SnapshotSink;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

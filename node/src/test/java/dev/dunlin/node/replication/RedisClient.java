@@ -3,6 +3,7 @@ package dev.dunlin.node.replication;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.formats.replication.RespText;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -4,11 +4,11 @@ package dev.dunlin.node.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.persistence.rdb.RdbLimits;
-import dev.dunlin.node.persistence.rdb.RdbReader;
-import dev.dunlin.node.persistence.rdb.RdbRecord;
-import dev.dunlin.node.persistence.rdb.RdbSource;
-import dev.dunlin.node.persistence.rdb.RdbValue;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbRecord;
+import dev.dunlin.formats.rdb.RdbSource;
+import dev.dunlin.formats.rdb.RdbValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -3,9 +3,9 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.persistence.rdb.DumpPayload;
-import dev.dunlin.node.persistence.rdb.RdbEncoder;
-import dev.dunlin.node.persistence.rdb.RdbType;
+import dev.dunlin.formats.rdb.DumpPayload;
+import dev.dunlin.formats.rdb.RdbEncoder;
+import dev.dunlin.formats.rdb.RdbType;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;

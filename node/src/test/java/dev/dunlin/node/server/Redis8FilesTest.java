@@ -7,11 +7,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.node.persistence.rdb.RdbFormatException;
-import dev.dunlin.node.persistence.rdb.RdbLimits;
-import dev.dunlin.node.persistence.rdb.RdbReader;
-import dev.dunlin.node.persistence.rdb.RdbRecord;
-import dev.dunlin.node.persistence.rdb.RdbSource;
+import dev.dunlin.formats.rdb.RdbFormatException;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbRecord;
+import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.node.tools.CheckRdb;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -41,7 +41,7 @@ public final class Shortage implements ClassFileTransformer {
             Map.of(
                     "io/netty/buffer/AbstractByteBufAllocator",
                             Set.of("validate", "calculateNewCapacity"),
-                    "dev/dunlin/node/offheap/NativeRegion", Set.of("reserve"));
+                    "dev/dunlin/formats/memory/NativeRegion", Set.of("reserve"));
 
     private static final Map<List<String>, Integer> ALLOCATIONS = new ConcurrentHashMap<>();
     private static volatile @Nullable Path trigger;

@@ -4,10 +4,10 @@ package dev.dunlin.node.command.args;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.offheap.HashIndex;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.Requests;
 import dev.dunlin.node.resp.RespError;

@@ -7,6 +7,7 @@ import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
+import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -19,7 +20,6 @@ import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.args.Secrets;
 import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.persistence.rdb.RdbRecord;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import io.netty.buffer.ByteBuf;

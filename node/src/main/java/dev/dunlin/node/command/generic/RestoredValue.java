@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.generic;
 
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.rdb.FieldTimesTrailer;
+import dev.dunlin.formats.rdb.LongString;
+import dev.dunlin.formats.rdb.RdbValue;
+import dev.dunlin.formats.rdb.StreamPart;
+import dev.dunlin.formats.rdb.Unsupported;
+import dev.dunlin.formats.rdb.VectorElements;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
@@ -8,18 +15,11 @@ import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.persistence.rdb.FieldTimesTrailer;
-import dev.dunlin.node.persistence.rdb.LongString;
-import dev.dunlin.node.persistence.rdb.RdbValue;
-import dev.dunlin.node.persistence.rdb.Unsupported;
-import dev.dunlin.node.persistence.rdb.VectorElements;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.collection.HashValue;
 import dev.dunlin.node.value.collection.ListValue;
 import dev.dunlin.node.value.collection.OpenValue;
 import dev.dunlin.node.value.collection.SortedSetValue;
-import dev.dunlin.node.value.encoding.Blob;
-import dev.dunlin.node.value.stream.StreamPart;
 import dev.dunlin.node.value.stream.StreamValue;
 import dev.dunlin.node.value.vector.VectorSetValue;
 import java.io.IOException;

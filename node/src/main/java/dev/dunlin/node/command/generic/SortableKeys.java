@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.generic;
 
+import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.HeapRoom;
@@ -8,7 +9,6 @@ import dev.dunlin.node.command.list.Lists;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.value.collection.ListValue;
-import dev.dunlin.node.value.encoding.Blob;
 import java.util.List;
 import java.util.function.Consumer;
 

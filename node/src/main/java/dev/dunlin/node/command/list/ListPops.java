@@ -3,12 +3,12 @@ package dev.dunlin.node.command.list;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.collection.ListValue;

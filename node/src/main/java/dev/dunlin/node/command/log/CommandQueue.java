@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.log;
 
+import dev.dunlin.formats.memory.MappedBuffer;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.args.Args;
-import dev.dunlin.node.offheap.MappedBuffer;
-import dev.dunlin.node.offheap.Memory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.util.ArrayList;

@@ -16,6 +16,8 @@ import static dev.dunlin.node.command.args.Flag.STALE;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 import static dev.dunlin.node.command.scripting.Scripting.guarded;
 
+import dev.dunlin.formats.rdb.FunctionPayload;
+import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Handler;
@@ -29,8 +31,6 @@ import dev.dunlin.node.command.scripting.FunctionRegistry.Library;
 import dev.dunlin.node.command.support.TextGlob;
 import dev.dunlin.node.keyspace.FunctionLibraries;
 import dev.dunlin.node.lua.LuaState;
-import dev.dunlin.node.persistence.rdb.FunctionPayload;
-import dev.dunlin.node.persistence.rdb.RdbFormatException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.scripting;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -12,7 +13,6 @@ import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.lua.LuaError;
 import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.resp.ScoreText;

@@ -4,12 +4,12 @@ package dev.dunlin.node.command.server;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.DoubleText;
 import dev.dunlin.node.value.Values;
 import dev.dunlin.node.value.collection.HashValue;

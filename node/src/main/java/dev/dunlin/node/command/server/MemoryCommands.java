@@ -8,6 +8,7 @@ import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -22,7 +23,6 @@ import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.observe.MemoryReport;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.NodeChain;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

@@ -8,11 +8,11 @@ import static dev.dunlin.node.command.args.Flag.WRITE;
 import static dev.dunlin.node.command.sketch.Sketches.fact;
 import static dev.dunlin.node.command.sketch.Sketches.row;
 
+import dev.dunlin.formats.sketch.CountMinSketchLayout;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.support.WorkLimit;
-import dev.dunlin.node.keyspace.CountMinSketchLayout;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.sketch.CountMinSketch;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sketch;
 
+import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.encoding.Blob;
 import dev.dunlin.node.value.sketch.CuckooFilter;
 import io.netty.buffer.ByteBuf;
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sketch;
 
+import dev.dunlin.formats.sketch.CuckooFilterLayout;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.keyspace.CuckooFilterLayout;
 import dev.dunlin.node.resp.RespError;
 import java.util.Locale;
 
@@ -36,9 +36,15 @@ record CuckooFilterOptions(
             throw Sketches.wrongCount(args);
         }
         long capacity = args.longAt(2, BAD_CAPACITY);
-        int iterations = option(args, "MAXITERATIONS", DEFAULT.iterations, 1, CuckooFilterLayout.U16_MAX);
+        int iterations =
+                option(args, "MAXITERATIONS", DEFAULT.iterations, 1, CuckooFilterLayout.U16_MAX);
         int bucketSize =
-                option(args, "BUCKETSIZE", DEFAULT.bucketSize, 1, CuckooFilterLayout.BUCKET_SIZE_MAX);
+                option(
+                        args,
+                        "BUCKETSIZE",
+                        DEFAULT.bucketSize,
+                        1,
+                        CuckooFilterLayout.BUCKET_SIZE_MAX);
         int expansion = option(args, "EXPANSION", DEFAULT.expansion, 0, EXPANSION_MAX);
         if (capacity < bucketSize * 2L) {
             throw new CommandException(CAPACITY_RANGE);

@@ -3,6 +3,8 @@ package dev.dunlin.node.command.sketch;
 
 import static dev.dunlin.node.command.args.CommandException.check;
 
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.node.acl.Need;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -13,10 +15,8 @@ import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.args.Reach;
 import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.keyspace.SketchType;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

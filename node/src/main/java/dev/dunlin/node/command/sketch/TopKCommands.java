@@ -7,13 +7,13 @@ import static dev.dunlin.node.command.args.Flag.WRITE;
 import static dev.dunlin.node.command.sketch.Sketches.fact;
 import static dev.dunlin.node.command.sketch.Sketches.row;
 
+import dev.dunlin.formats.sketch.TopKLayout;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.support.WorkLimit;
-import dev.dunlin.node.keyspace.TopKLayout;
 import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sortedset;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.collection.SortedSetValue;
 

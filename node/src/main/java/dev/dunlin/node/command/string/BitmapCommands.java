@@ -7,6 +7,7 @@ import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
@@ -16,7 +17,6 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

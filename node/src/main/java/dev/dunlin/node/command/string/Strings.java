@@ -3,12 +3,12 @@ package dev.dunlin.node.command.string;
 
 import static dev.dunlin.node.command.CommandContext.MISSING;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.Memory;
 
 /// Stores string values.
 final class Strings {

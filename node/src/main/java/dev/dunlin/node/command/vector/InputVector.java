@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.vector;
 
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.rdb.VectorSetFormat;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.keyspace.VectorSetFormat;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.RespError;
 

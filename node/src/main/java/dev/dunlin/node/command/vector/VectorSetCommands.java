@@ -8,13 +8,13 @@ import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
+import dev.dunlin.formats.rdb.VectorSetFormat;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.keyspace.VectorSetFormat;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.aof;
 
-import dev.dunlin.node.persistence.aof.AofManifest.AofFile;
+import dev.dunlin.formats.aof.AofManifest;
+import dev.dunlin.formats.aof.AofManifest.AofFile;
+import dev.dunlin.formats.aof.ManifestException;
+import dev.dunlin.formats.aof.ManifestText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.aof;
 
+import dev.dunlin.formats.aof.ManifestException;
 import dev.dunlin.node.replication.ReplicationId;
 import dev.dunlin.node.replication.ReplicationLog;
 import java.io.IOException;

@@ -3,17 +3,17 @@ package dev.dunlin.node.persistence.aof;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.rdb.DumpPayload;
+import dev.dunlin.formats.rdb.LongString;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbRecord;
+import dev.dunlin.formats.rdb.RdbSource;
+import dev.dunlin.formats.rdb.RdbValue;
+import dev.dunlin.formats.rdb.ValueCommands;
+import dev.dunlin.formats.rdb.VectorElements;
 import dev.dunlin.node.keyspace.MigratingSlots;
-import dev.dunlin.node.persistence.rdb.DumpPayload;
-import dev.dunlin.node.persistence.rdb.LongString;
-import dev.dunlin.node.persistence.rdb.RdbLimits;
-import dev.dunlin.node.persistence.rdb.RdbReader;
-import dev.dunlin.node.persistence.rdb.RdbRecord;
-import dev.dunlin.node.persistence.rdb.RdbSource;
-import dev.dunlin.node.persistence.rdb.RdbValue;
-import dev.dunlin.node.persistence.rdb.ValueCommands;
-import dev.dunlin.node.persistence.rdb.VectorElements;
-import dev.dunlin.node.value.encoding.Blob;
 import io.netty.buffer.ByteBuf;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;

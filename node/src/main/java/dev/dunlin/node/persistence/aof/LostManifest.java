@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.aof;
 
-import dev.dunlin.node.persistence.aof.AofManifest.AofFile;
+import dev.dunlin.formats.aof.AofManifest;
+import dev.dunlin.formats.aof.AofManifest.AofFile;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

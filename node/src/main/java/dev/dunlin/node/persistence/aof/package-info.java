@@ -10,8 +10,10 @@
 /// Read [AofLog] first, which is what the node's loop uses; then [AofWriter], whose thread writes and syncs the current
 /// increment; then [AofFiles], which changes the directory so that it can be loaded after every step.
 ///
-/// Rules without I/O: [AofManifest], [RewriteRules], [SyncSchedule] and [GroupCommit]. [AofFiles] and [AofAppender] use the file
+/// Rules without I/O: [RewriteRules], [SyncSchedule] and [GroupCommit]. [AofFiles] and [AofAppender] use the file
 /// system only through a [Disk], so that tests can fill it up, make it fail, and cut its power.
+///
+/// The manifest and the reader of increments are in `dev.dunlin.formats.aof`.
 @NullMarked
 package dev.dunlin.node.persistence.aof;
 

@@ -2,6 +2,7 @@
 package dev.dunlin.node.persistence.snapshot;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.formats.replication.SnapshotSink;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.SnapshotHook;
@@ -9,7 +10,6 @@ import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.NodeChain;
-import dev.dunlin.node.replication.SnapshotSink;
 import dev.dunlin.node.replication.SnapshotSource;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.collection.IntObjectHashMap;

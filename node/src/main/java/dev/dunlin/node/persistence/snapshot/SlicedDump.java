@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.snapshot;
 
+import dev.dunlin.formats.codec.Crc64;
+import dev.dunlin.formats.memory.MappedBuffer;
+import dev.dunlin.formats.rdb.DumpPayload;
+import dev.dunlin.formats.rdb.FieldTimesTrailer;
+import dev.dunlin.formats.rdb.RdbEncoder;
+import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.MappedBuffer;
 import dev.dunlin.node.offheap.NodeChain;
-import dev.dunlin.node.persistence.codec.Crc64;
-import dev.dunlin.node.persistence.rdb.DumpPayload;
-import dev.dunlin.node.persistence.rdb.FieldTimesTrailer;
-import dev.dunlin.node.persistence.rdb.RdbEncoder;
-import dev.dunlin.node.persistence.rdb.RdbType;
 import dev.dunlin.node.replication.DataFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;

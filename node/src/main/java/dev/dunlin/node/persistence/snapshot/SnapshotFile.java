@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.snapshot;
 
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.rdb.RdbEncoder;
+import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.config.Version;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.MigratingSlots;
-import dev.dunlin.node.persistence.rdb.RdbEncoder;
-import dev.dunlin.node.persistence.rdb.RdbWriter;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.SnapshotCut;
-import dev.dunlin.node.value.encoding.Blob;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 

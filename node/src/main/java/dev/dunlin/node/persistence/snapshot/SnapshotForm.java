@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.snapshot;
 
-import dev.dunlin.node.persistence.rdb.RdbWriter;
+import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.SnapshotCut;
 import java.util.List;

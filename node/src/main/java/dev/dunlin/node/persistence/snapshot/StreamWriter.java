@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.snapshot;
 
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.StreamLayout;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.NodeChain;
-import dev.dunlin.node.persistence.rdb.RdbEncoder;
 import dev.dunlin.node.value.stream.StreamGroups;
 import dev.dunlin.node.value.stream.StreamId;
 import dev.dunlin.node.value.stream.StreamListpack;

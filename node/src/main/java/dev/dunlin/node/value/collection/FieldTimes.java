@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.collection;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.TimedHash;
@@ -9,7 +10,6 @@ import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.ExpiryHeap;
 import dev.dunlin.node.offheap.HashIndex;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.value.encoding.ListpackElement;
 import dev.dunlin.node.value.encoding.Pack;
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.collection;
 
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.TimedHash;
@@ -8,10 +10,8 @@ import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.resp.Decimal;
-import dev.dunlin.node.value.encoding.Blob;
 import dev.dunlin.node.value.encoding.ListpackElement;
 import dev.dunlin.node.value.encoding.Pack;
 import java.util.function.Consumer;

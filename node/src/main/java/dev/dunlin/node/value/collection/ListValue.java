@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.collection;
 
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.NodeChain;
 import dev.dunlin.node.resp.Decimal;
-import dev.dunlin.node.value.encoding.Blob;
 import dev.dunlin.node.value.encoding.Listpack;
 import dev.dunlin.node.value.encoding.ListpackElement;
 

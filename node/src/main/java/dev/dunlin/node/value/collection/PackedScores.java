@@ -3,7 +3,7 @@ package dev.dunlin.node.value.collection;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.ScoreText;

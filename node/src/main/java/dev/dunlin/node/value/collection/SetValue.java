@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.collection;
 
+import dev.dunlin.formats.codec.IntegerText;
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.NativeCopy;
-import dev.dunlin.node.value.encoding.Blob;
-import dev.dunlin.node.value.encoding.IntegerText;
 import dev.dunlin.node.value.encoding.Intset;
 import dev.dunlin.node.value.encoding.Listpack;
 import dev.dunlin.node.value.encoding.ListpackElement;
@@ -314,7 +314,8 @@ public final class SetValue extends OpenValue<SetValue> {
     ///
     /// @return whether it is new
     public boolean add(Blob member) {
-        return NativeCopy.withAddress(allocator, member, address -> add(given.ofText(address, member.bytes())));
+        return NativeCopy.withAddress(
+                allocator, member, address -> add(given.ofText(address, member.bytes())));
     }
 
     private boolean addToIntset(SetMember member) {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.collection;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.OrderedTree;
 import dev.dunlin.node.offheap.ScoreTree;
 import org.jspecify.annotations.Nullable;

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.collection;
 
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.HashIndex;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.offheap.OrderedTree;
 import dev.dunlin.node.offheap.OrderedTree.Tie;
 import dev.dunlin.node.offheap.ScoreTree;
-import dev.dunlin.node.value.encoding.Blob;
 import dev.dunlin.node.value.encoding.Listpack;
 import dev.dunlin.node.value.encoding.ListpackElement;
 import java.io.IOException;
@@ -407,7 +407,8 @@ public final class SortedSetValue extends OpenValue<SortedSetValue> {
     ///
     /// @return whether it is new
     public boolean put(Blob member, double newScore) {
-        return NativeCopy.withAddress(allocator, member, address -> put(address, member.bytes(), newScore));
+        return NativeCopy.withAddress(
+                allocator, member, address -> put(address, member.bytes(), newScore));
     }
 
     /// Removes an element. The caller must delete the set when it has no elements left.

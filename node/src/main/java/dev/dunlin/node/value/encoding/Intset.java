@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.encoding;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 import java.util.function.IntPredicate;
 
 /// A set of integers in native memory: in ascending order, without duplicates, all of the same width, byte for byte as in Redis.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.encoding;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 
 /// A listpack in native memory: a sequence of strings and integers in one block, byte for byte as Redis has it.
 ///

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.encoding;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 
 /// Checks whether bytes from outside are a listpack, and if not, says what is wrong and where.
 ///

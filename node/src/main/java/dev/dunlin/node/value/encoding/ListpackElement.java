@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.encoding;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.codec.IntegerText;
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.memory.Memory;
 
 /// Text to put into a listpack or to look for in one. It is examined once, and can then be used several times.
 ///

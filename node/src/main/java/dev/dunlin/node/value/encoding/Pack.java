@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.encoding;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 import java.util.function.IntPredicate;
 
 /// A [Listpack] without back lengths, for values that are only read from their start: small hashes and sets. That halves what a short

@@ -2,7 +2,8 @@
 package dev.dunlin.node.value.encoding;
 
 import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.codec.IntegerText;
+import dev.dunlin.formats.memory.Memory;
 
 /// The header and the end mark of a blob of elements, and how one element is read: all that does not depend on what lies between elements.
 ///

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The compact encodings of small collections, in one block of native memory.
 ///
-/// Read [Blob] first, the block; then [Listpack], the encoding that Redis defines; then [Pack], a shorter form of it (ADR 31).
+/// Read [Listpack] first, the encoding that Redis defines; then [Pack], a shorter form of it (ADR 31); then [Intset].
 @NullMarked
 package dev.dunlin.node.value.encoding;
 

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.sketch;
 
-import static dev.dunlin.node.keyspace.CountMinSketchLayout.BYTES;
-import static dev.dunlin.node.keyspace.CountMinSketchLayout.COUNT;
-import static dev.dunlin.node.keyspace.CountMinSketchLayout.COUNTERS;
-import static dev.dunlin.node.keyspace.CountMinSketchLayout.DEPTH;
-import static dev.dunlin.node.keyspace.CountMinSketchLayout.WIDTH;
-import static dev.dunlin.node.keyspace.SketchType.FIRST;
+import static dev.dunlin.formats.sketch.CountMinSketchLayout.BYTES;
+import static dev.dunlin.formats.sketch.CountMinSketchLayout.COUNT;
+import static dev.dunlin.formats.sketch.CountMinSketchLayout.COUNTERS;
+import static dev.dunlin.formats.sketch.CountMinSketchLayout.DEPTH;
+import static dev.dunlin.formats.sketch.CountMinSketchLayout.WIDTH;
+import static dev.dunlin.formats.sketch.SketchType.FIRST;
 
-import dev.dunlin.node.keyspace.CountMinSketchLayout;
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.sketch.CountMinSketchLayout;
+import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.SketchType;
-import dev.dunlin.node.offheap.Memory;
 
 /// A count-min sketch: counts items, sometimes too high, never too low.
 ///

@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.sketch;
 
-import static dev.dunlin.node.keyspace.CuckooFilterLayout.BUCKETS;
-import static dev.dunlin.node.keyspace.CuckooFilterLayout.BUCKET_SIZE;
-import static dev.dunlin.node.keyspace.CuckooFilterLayout.DATA;
-import static dev.dunlin.node.keyspace.CuckooFilterLayout.DELETED;
-import static dev.dunlin.node.keyspace.CuckooFilterLayout.EXPANSION;
-import static dev.dunlin.node.keyspace.CuckooFilterLayout.FILTERS;
-import static dev.dunlin.node.keyspace.CuckooFilterLayout.HEADER_BYTES;
-import static dev.dunlin.node.keyspace.CuckooFilterLayout.ITEMS;
-import static dev.dunlin.node.keyspace.CuckooFilterLayout.ITERATIONS;
-import static dev.dunlin.node.keyspace.CuckooFilterLayout.U16_MAX;
-import static dev.dunlin.node.keyspace.CuckooFilterLayout.isValid;
-import static dev.dunlin.node.keyspace.SketchType.BYTES_MAX;
+import static dev.dunlin.formats.sketch.CuckooFilterLayout.BUCKETS;
+import static dev.dunlin.formats.sketch.CuckooFilterLayout.BUCKET_SIZE;
+import static dev.dunlin.formats.sketch.CuckooFilterLayout.DATA;
+import static dev.dunlin.formats.sketch.CuckooFilterLayout.DELETED;
+import static dev.dunlin.formats.sketch.CuckooFilterLayout.EXPANSION;
+import static dev.dunlin.formats.sketch.CuckooFilterLayout.FILTERS;
+import static dev.dunlin.formats.sketch.CuckooFilterLayout.HEADER_BYTES;
+import static dev.dunlin.formats.sketch.CuckooFilterLayout.ITEMS;
+import static dev.dunlin.formats.sketch.CuckooFilterLayout.ITERATIONS;
+import static dev.dunlin.formats.sketch.CuckooFilterLayout.U16_MAX;
+import static dev.dunlin.formats.sketch.CuckooFilterLayout.isValid;
+import static dev.dunlin.formats.sketch.SketchType.BYTES_MAX;
 
-import dev.dunlin.node.keyspace.CuckooFilterLayout;
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.memory.MappedBuffer;
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.sketch.CuckooFilterLayout;
+import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.SketchType;
-import dev.dunlin.node.offheap.MappedBuffer;
-import dev.dunlin.node.offheap.Memory;
-import dev.dunlin.node.value.encoding.Blob;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.sketch;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.offheap.Allocator;
-import dev.dunlin.node.offheap.Memory;
 import java.util.Arrays;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.sketch;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 
 /// Hashes of bytes in native memory, read as little-endian: MurmurHash64A, which Redis uses for HyperLogLogs, and the 32-bit
 /// MurmurHash2, which RedisBloom uses for counters.

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.sketch;
 
-import static dev.dunlin.node.keyspace.SketchType.FIRST;
+import static dev.dunlin.formats.sketch.SketchType.FIRST;
 
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.SketchType;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.Memory;
-import dev.dunlin.node.value.encoding.Blob;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 

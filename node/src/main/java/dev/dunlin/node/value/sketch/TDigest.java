@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.sketch;
 
-import static dev.dunlin.node.keyspace.SketchType.FIRST;
-import static dev.dunlin.node.keyspace.TDigestLayout.COMPRESSION;
-import static dev.dunlin.node.keyspace.TDigestLayout.MAX;
-import static dev.dunlin.node.keyspace.TDigestLayout.MERGED;
-import static dev.dunlin.node.keyspace.TDigestLayout.MERGED_WEIGHT;
-import static dev.dunlin.node.keyspace.TDigestLayout.MERGES;
-import static dev.dunlin.node.keyspace.TDigestLayout.MIN;
-import static dev.dunlin.node.keyspace.TDigestLayout.NEW;
-import static dev.dunlin.node.keyspace.TDigestLayout.NEW_WEIGHT;
-import static dev.dunlin.node.keyspace.TDigestLayout.NODES;
-import static dev.dunlin.node.keyspace.TDigestLayout.ROOM;
-import static dev.dunlin.node.keyspace.TDigestLayout.roomFor;
+import static dev.dunlin.formats.sketch.SketchType.FIRST;
+import static dev.dunlin.formats.sketch.TDigestLayout.COMPRESSION;
+import static dev.dunlin.formats.sketch.TDigestLayout.MAX;
+import static dev.dunlin.formats.sketch.TDigestLayout.MERGED;
+import static dev.dunlin.formats.sketch.TDigestLayout.MERGED_WEIGHT;
+import static dev.dunlin.formats.sketch.TDigestLayout.MERGES;
+import static dev.dunlin.formats.sketch.TDigestLayout.MIN;
+import static dev.dunlin.formats.sketch.TDigestLayout.NEW;
+import static dev.dunlin.formats.sketch.TDigestLayout.NEW_WEIGHT;
+import static dev.dunlin.formats.sketch.TDigestLayout.NODES;
+import static dev.dunlin.formats.sketch.TDigestLayout.ROOM;
+import static dev.dunlin.formats.sketch.TDigestLayout.roomFor;
 
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.sketch.SketchType;
+import dev.dunlin.formats.sketch.TDigestLayout;
 import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.SketchType;
-import dev.dunlin.node.keyspace.TDigestLayout;
-import dev.dunlin.node.offheap.Memory;
 import java.util.Arrays;
 import java.util.Comparator;
 

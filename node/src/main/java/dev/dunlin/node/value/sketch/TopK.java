@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.sketch;
 
-import static dev.dunlin.node.keyspace.TopKLayout.CELLS;
-import static dev.dunlin.node.keyspace.TopKLayout.CELLS_BYTES;
-import static dev.dunlin.node.keyspace.TopKLayout.CELL_BYTES;
-import static dev.dunlin.node.keyspace.TopKLayout.CELL_COUNT;
-import static dev.dunlin.node.keyspace.TopKLayout.COUNT;
-import static dev.dunlin.node.keyspace.TopKLayout.DECAY;
-import static dev.dunlin.node.keyspace.TopKLayout.DEPTH;
-import static dev.dunlin.node.keyspace.TopKLayout.K;
-import static dev.dunlin.node.keyspace.TopKLayout.LEADER_BYTES;
-import static dev.dunlin.node.keyspace.TopKLayout.NAME_BYTES;
-import static dev.dunlin.node.keyspace.TopKLayout.RANDOM;
-import static dev.dunlin.node.keyspace.TopKLayout.WIDTH;
+import static dev.dunlin.formats.sketch.TopKLayout.CELLS;
+import static dev.dunlin.formats.sketch.TopKLayout.CELLS_BYTES;
+import static dev.dunlin.formats.sketch.TopKLayout.CELL_BYTES;
+import static dev.dunlin.formats.sketch.TopKLayout.CELL_COUNT;
+import static dev.dunlin.formats.sketch.TopKLayout.COUNT;
+import static dev.dunlin.formats.sketch.TopKLayout.DECAY;
+import static dev.dunlin.formats.sketch.TopKLayout.DEPTH;
+import static dev.dunlin.formats.sketch.TopKLayout.K;
+import static dev.dunlin.formats.sketch.TopKLayout.LEADER_BYTES;
+import static dev.dunlin.formats.sketch.TopKLayout.NAME_BYTES;
+import static dev.dunlin.formats.sketch.TopKLayout.RANDOM;
+import static dev.dunlin.formats.sketch.TopKLayout.WIDTH;
 
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.sketch.SketchType;
+import dev.dunlin.formats.sketch.TopKLayout;
 import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.SketchType;
-import dev.dunlin.node.keyspace.TopKLayout;
-import dev.dunlin.node.offheap.Memory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.stream;
 
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.rdb.StreamPart;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.NativeCopy;
-import dev.dunlin.node.value.encoding.Blob;
 
 /// Puts streams together from their parts, which the caller has checked.
 ///

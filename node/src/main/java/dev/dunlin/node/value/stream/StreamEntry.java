@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.stream;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.value.encoding.ListpackEncoding;
 import dev.dunlin.node.value.encoding.Pack;
 

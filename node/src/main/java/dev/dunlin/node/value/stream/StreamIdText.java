@@ -3,8 +3,8 @@ package dev.dunlin.node.value.stream;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.resp.Decimal;
 
 /// Writes an id as text into native memory, such as `1526919030474-55`. The text is valid until the next one is written.

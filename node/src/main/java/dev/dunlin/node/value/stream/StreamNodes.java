@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.stream;
 
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.keyspace.IdTree;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.StreamLayout;
 import dev.dunlin.node.offheap.Allocator;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.offheap.NodeChain;
-import dev.dunlin.node.value.encoding.Blob;
 import dev.dunlin.node.value.encoding.ListpackElement;
 import dev.dunlin.node.value.encoding.Pack;
 
@@ -170,7 +170,8 @@ final class StreamNodes {
     void append(long stream, long ms, long seq, Blob listpack) {
         int filled =
                 NativeCopy.withAddress(
-                        allocator, listpack,
+                        allocator,
+                        listpack,
                         address -> {
                             int node = chains.allocate(NO_FLAGS, listpacks.nodeBytesMax(address));
                             chains.bytes(

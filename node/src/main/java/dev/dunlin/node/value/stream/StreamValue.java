@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.stream;
 
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.keyspace.IdTree;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.StreamLayout;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.NodeChain;
 import dev.dunlin.node.value.collection.OpenValue;
-import dev.dunlin.node.value.encoding.Blob;
 
 /// A stream in the keyspace. [StreamLayout] describes its parts, [StreamNode] its entries.
 ///

@@ -2,7 +2,7 @@
 package dev.dunlin.node.value.string;
 
 import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 
 /// BITOP on strings in native memory, one word at a time. A shorter string is treated as if zeros followed it.
 ///

@@ -4,7 +4,7 @@ package dev.dunlin.node.value.string;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 
 /// A pattern with `*`, `?`, `[a-z]`, `[^a]` and `\`, matched exactly as in Redis, including its odd cases.
 ///

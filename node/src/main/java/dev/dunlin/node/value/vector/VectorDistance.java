@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.vector;
 
-import dev.dunlin.node.keyspace.VectorSetFormat;
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.rdb.VectorSetFormat;
 
 /// Distances from one stored vector to others: 0 for the same direction, 1 for a right angle, 2 for opposite directions.
 ///

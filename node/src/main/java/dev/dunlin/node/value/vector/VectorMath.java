@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.vector;
 
-import static dev.dunlin.node.keyspace.VectorSetFormat.BYTES;
-import static dev.dunlin.node.keyspace.VectorSetFormat.PLAIN;
-import static dev.dunlin.node.keyspace.VectorSetFormat.reductionScale;
-import static dev.dunlin.node.keyspace.VectorSetFormat.reductionWeight;
+import static dev.dunlin.formats.rdb.VectorSetFormat.BYTES;
+import static dev.dunlin.formats.rdb.VectorSetFormat.PLAIN;
+import static dev.dunlin.formats.rdb.VectorSetFormat.reductionScale;
+import static dev.dunlin.formats.rdb.VectorSetFormat.reductionWeight;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 
 /// Arithmetic on vectors: how they are shortened and stored. Rounding is that of Redis, so that scores are the same.
 ///

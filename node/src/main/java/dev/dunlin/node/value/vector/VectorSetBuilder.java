@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.value.vector;
 
-import static dev.dunlin.node.keyspace.VectorSetFormat.SET_BYTES;
+import static dev.dunlin.formats.rdb.VectorSetFormat.SET_BYTES;
 
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.rdb.VectorSetFormat;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.VectorLayout;
-import dev.dunlin.node.keyspace.VectorSetFormat;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.Memory;
-import dev.dunlin.node.value.encoding.Blob;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sketch;
 
-import dev.dunlin.node.persistence.codec.Crc64;
+import dev.dunlin.formats.codec.Crc64;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;

@@ -4,7 +4,10 @@ package dev.dunlin.node.persistence.aof;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.persistence.aof.AofManifest.AofFile;
+import dev.dunlin.formats.aof.AofFormatException;
+import dev.dunlin.formats.aof.AofManifest.AofFile;
+import dev.dunlin.formats.aof.AofReader;
+import dev.dunlin.formats.aof.CommandBlock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayInputStream;

@@ -4,6 +4,7 @@ package dev.dunlin.node.persistence.aof;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.replication.RespText;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
@@ -32,8 +33,7 @@ class AofWriterTest {
     }
 
     private AofBatch batch() {
-        ByteBuf bytes =
-                Unpooled.copiedBuffer(AofReaderTest.command("SET", "k" + offset, "v"), ISO_8859_1);
+        ByteBuf bytes = Unpooled.copiedBuffer(RespText.resp("SET", "k" + offset, "v"), ISO_8859_1);
         offset += bytes.readableBytes();
         return AofBatch.of(List.of(bytes), offset);
     }
@@ -111,7 +111,7 @@ class AofWriterTest {
         long expected = 0;
         String text = new String(file, ISO_8859_1);
         for (int at = 0; at < text.length(); ) {
-            String command = AofReaderTest.command("SET", "k" + expected, "v");
+            String command = RespText.resp("SET", "k" + expected, "v");
             assertThat(text.startsWith(command, at)).as("at %s", at).isTrue();
             at += command.length();
             expected += command.length();

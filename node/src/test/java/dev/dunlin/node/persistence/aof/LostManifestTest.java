@@ -3,6 +3,7 @@ package dev.dunlin.node.persistence.aof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.aof.AofManifest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,14 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.rdb;
 
-import static dev.dunlin.node.persistence.rdb.RdbText.bytes;
-import static dev.dunlin.node.persistence.rdb.RdbText.hex;
+import static dev.dunlin.formats.rdb.RdbText.bytes;
+import static dev.dunlin.formats.rdb.RdbText.hex;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dunlin.formats.rdb.DumpPayload;
+import dev.dunlin.formats.rdb.PayloadReader;
+import dev.dunlin.formats.rdb.RdbEncoder;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.RdbRecord;
+import dev.dunlin.formats.rdb.RdbText;
+import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.testkit.Seeds;
 import dev.dunlin.node.value.encoding.Listpack;
 import dev.dunlin.node.value.encoding.ListpackElement;

@@ -3,16 +3,16 @@ package dev.dunlin.node.persistence.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.rdb.LoadBatch;
+import dev.dunlin.formats.rdb.LoadBatches;
+import dev.dunlin.formats.rdb.RdbFiles;
+import dev.dunlin.formats.rdb.RdbFormatException;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.offheap.DebugAllocator;
 import dev.dunlin.node.offheap.SlabAllocator;
-import dev.dunlin.node.persistence.rdb.LoadBatch;
-import dev.dunlin.node.persistence.rdb.LoadBatches;
-import dev.dunlin.node.persistence.rdb.RdbFiles;
-import dev.dunlin.node.persistence.rdb.RdbFormatException;
-import dev.dunlin.node.persistence.rdb.RdbLimits;
-import dev.dunlin.node.persistence.rdb.RdbReader;
-import dev.dunlin.node.persistence.rdb.RdbSource;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.testkit.Seeds;
 import dev.dunlin.node.value.Values;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
+import dev.dunlin.formats.codec.IntegerText;
 import dev.dunlin.node.testkit.Seeds;
 import java.io.IOException;
 import java.io.InputStream;

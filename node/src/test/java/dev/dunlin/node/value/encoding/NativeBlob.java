@@ -3,7 +3,7 @@ package dev.dunlin.node.value.encoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.offheap.Memory;
+import dev.dunlin.formats.memory.Memory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 

@@ -3,8 +3,8 @@ package dev.dunlin.node.value.sketch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.SlabAllocator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,11 +3,11 @@ package dev.dunlin.node.value.vector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.rdb.VectorSetFormat;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.VectorSetFormat;
 import dev.dunlin.node.offheap.DebugAllocator;
-import dev.dunlin.node.offheap.Memory;
 import dev.dunlin.node.offheap.SlabAllocator;
 import dev.dunlin.node.value.Values;
 import java.nio.charset.StandardCharsets;

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.formats.aof;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Which files make up the append-only file, and in which order: the manifest of Redis 7.
+///
+/// Immutable: a change returns a new manifest. [ManifestText] reads and writes it.
+///
+/// Invariant: the sequence numbers of `increments` rise, and no list contains a name twice.
+///
+/// @param base the data set that the increments are based on, or null
+/// @param history obsolete files that are still to be deleted
+/// @param increments files with the commands since then, oldest first
+public record AofManifest(@Nullable AofFile base, List<AofFile> history, List<AofFile> increments) {
+    /// One file.
+    ///
+    /// @param name within the directory
+    /// @param sequence from 1 on, counted separately for bases and increments
+    public record AofFile(String name, long sequence) {}
+
+    /// No file at all.
+    public static final AofManifest EMPTY = new AofManifest(null, List.of(), List.of());
+
+    public AofManifest {
+        history = List.copyOf(history);
+        increments = List.copyOf(increments);
+    }
+
+    /// {@return the files to load, in order}
+    public List<AofFile> toLoad() {
+        List<AofFile> files = new ArrayList<>();
+        if (base != null) {
+            files.add(base);
+        }
+        files.addAll(increments);
+        return files;
+    }
+
+    /// {@return the increment that is being written, or null when there is none}
+    public @Nullable AofFile lastIncrement() {
+        return increments.isEmpty() ? null : increments.getLast();
+    }
+
+    /// {@return name and number of the next increment}
+    ///
+    /// @param prefix `appendfilename`
+    public AofFile nextIncrement(String prefix) {
+        long sequence = increments.isEmpty() ? 1 : increments.getLast().sequence() + 1;
+        return new AofFile(prefix + "." + sequence + ".incr.aof", sequence);
+    }
+
+    /// {@return name and number of the next base}
+    ///
+    /// @param rdb whether it is an RDB file, not commands
+    public AofFile nextBase(String prefix, boolean rdb) {
+        long sequence = base == null ? 1 : base.sequence() + 1;
+        return new AofFile(prefix + "." + sequence + ".base." + (rdb ? "rdb" : "aof"), sequence);
+    }
+
+    /// {@return a manifest with one more increment, to which new writes go}
+    public AofManifest withIncrement(AofFile increment) {
+        List<AofFile> more = new ArrayList<>(increments);
+        more.add(increment);
+        return new AofManifest(base, history, more);
+    }
+
+    /// {@return a manifest with a new base, which replaces the old one and all but the last `keep`
+    /// increments; these become history}
+    public AofManifest withBase(AofFile newBase, int keep) {
+        List<AofFile> old = new ArrayList<>();
+        if (base != null) {
+            old.add(base);
+        }
+        int cut = Math.max(0, increments.size() - keep);
+        // Same order as in Redis: files that became history last come first.
+        old.addAll(increments.subList(0, cut).reversed());
+        old.addAll(history);
+        return new AofManifest(newBase, old, increments.subList(cut, increments.size()));
+    }
+
+    /// {@return a manifest without the obsolete files}
+    public AofManifest withoutHistory() {
+        return new AofManifest(base, List.of(), increments);
+    }
+}

@@ -1,0 +1,370 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.formats.aof;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.channels.ReadableByteChannel;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a file of commands, block by block.
+///
+/// ```
+/// #TS:1669000000\r\n | *3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n | *1\r\n$5\r\nMULTI\r\n ... *1\r\n$4\r\nEXEC\r\n
+/// ```
+///
+/// A file can be wrong in two ways. *Cut off*: it ends within a command, an annotation or a transaction, as after an
+/// interrupted write. [#validBytes] then tells how much of it is complete. *Damaged*: anything else, for which there is
+/// an [AofFormatException].
+///
+/// No memory is reserved for a length that is greater than the file. Memory holds one block, or one command or transaction if
+/// that is longer, up to [#HELD_BYTES_MAX].
+///
+/// Thread: one that may wait for the disk.
+public final class AofReader {
+    /// A block ends when it has reached this size.
+    public static final int BLOCK_BYTES = 64 << 10;
+
+    /// Longest command or transaction.
+    static final int HELD_BYTES_MAX = 1 << 30;
+
+    /// Longest annotation, its line end included.
+    private static final int ANNOTATION_BYTES_MAX = 1024;
+
+    private static final int NUMBER_LINE_BYTES_MAX = 24;
+    private static final int INCOMPLETE = -1;
+
+    /// Receives the annotations.
+    @FunctionalInterface
+    public interface Annotations {
+        /// A line that begins with `#`.
+        ///
+        /// @param offset where it begins in the file
+        /// @param text without its line end
+        /// @return false to stop reading here
+        boolean onAnnotation(long offset, String text) throws IOException;
+    }
+
+    private final ReadableByteChannel input;
+    private final long fileBytes;
+    private final Annotations annotations;
+    private final int blockBytes;
+
+    private ByteBuf buffer = Unpooled.EMPTY_BUFFER;
+
+    /// Offset in the file of the first byte of the buffer.
+    private long bufferOffset;
+
+    private boolean inputEnded;
+    private boolean ended;
+    private boolean stopped;
+    private boolean cutOff;
+    private long validBytes;
+    private boolean inTransaction;
+
+    /// Damage after the block that was returned last.
+    private @Nullable AofFormatException damage;
+
+    // Used while a block is being filled.
+    private int at;
+    private int wanted;
+
+    /// @param offset position of `input` in the file
+    /// @param fileBytes size of the file
+    public AofReader(
+            ReadableByteChannel input, long offset, long fileBytes, Annotations annotations) {
+        this(input, offset, fileBytes, annotations, BLOCK_BYTES);
+    }
+
+    public AofReader(
+            ReadableByteChannel input,
+            long offset,
+            long fileBytes,
+            Annotations annotations,
+            int blockBytes) {
+        this.input = input;
+        this.bufferOffset = offset;
+        this.validBytes = offset;
+        this.fileBytes = fileBytes;
+        this.annotations = annotations;
+        this.blockBytes = blockBytes;
+    }
+
+    /// {@return up to where the file is complete: the end of the last command that is not in an open transaction}
+    public long validBytes() {
+        return validBytes;
+    }
+
+    /// {@return whether the file ends in an open transaction; only known after everything was read}
+    public boolean endsInTransaction() {
+        return ended && inTransaction;
+    }
+
+    /// {@return whether the file ends with something incomplete; only known after everything was read}
+    public boolean isCutOff() {
+        return cutOff;
+    }
+
+    /// Reads the next block. Complete commands before a damaged place are returned first, and the next call throws the exception.
+    ///
+    /// @return the block, which the caller must release, or null when there is none
+    /// @throws AofFormatException when the file is damaged
+    public @Nullable CommandBlock next() throws IOException {
+        AofFormatException found = damage;
+        if (found != null) {
+            damage = null;
+            throw found;
+        }
+        if (ended) {
+            return null;
+        }
+        ByteBuf mine = Unpooled.directBuffer(Math.max(blockBytes, buffer.readableBytes()));
+        mine.writeBytes(buffer);
+        drop();
+        var block = new CommandBlock(mine);
+        try {
+            fill(block);
+        } catch (AofFormatException e) {
+            ended = true;
+            if (block.commands() == 0) {
+                mine.release();
+                throw e;
+            }
+            damage = e;
+        } catch (IOException | RuntimeException e) {
+            mine.release();
+            ended = true;
+            throw e;
+        }
+        if (block.commands() == 0 && ended) {
+            block.release();
+            return null;
+        }
+        return block;
+    }
+
+    /// Releases the bytes that were read ahead.
+    public void drop() {
+        buffer.release();
+        buffer = Unpooled.EMPTY_BUFFER;
+    }
+
+    private void fill(CommandBlock block) throws IOException {
+        ByteBuf mine = block.bytes;
+        at = 0;
+        inTransaction = false;
+        int sealedAt = 0;
+        while (true) {
+            boolean found = !stopped && readItem(block);
+            if (found) {
+                if (!inTransaction) {
+                    sealedAt = at;
+                    validBytes = bufferOffset + at;
+                    block.seal(validBytes);
+                    if (at >= blockBytes) {
+                        break;
+                    }
+                }
+                continue;
+            }
+            // Return what is complete before waiting for more input.
+            if (stopped || inputEnded || block.commands() > 0) {
+                break;
+            }
+            read(mine);
+        }
+        // The next call parses the rest once more, unless it would see the same bytes again.
+        ended = stopped || (inputEnded && (sealedAt == 0 || sealedAt == mine.writerIndex()));
+        cutOff = ended && !stopped && sealedAt < mine.writerIndex();
+        ByteBuf rest = mine.slice(sealedAt, mine.writerIndex() - sealedAt);
+        buffer = Unpooled.directBuffer(Math.max(1, rest.readableBytes())).writeBytes(rest);
+        bufferOffset += sealedAt;
+    }
+
+    private void read(ByteBuf mine) throws IOException {
+        int missing = Math.max(wanted - mine.writerIndex(), 1);
+        if (mine.writerIndex() > HELD_BYTES_MAX - missing) {
+            throw damaged(0, "command or transaction of more than " + HELD_BYTES_MAX + " bytes");
+        }
+        if (mine.writableBytes() < missing) {
+            int doubled = (int) Math.min(2L * mine.capacity(), HELD_BYTES_MAX);
+            mine.capacity(Math.max(doubled, mine.writerIndex() + missing));
+        }
+        var target = mine.nioBuffer(mine.writerIndex(), mine.writableBytes());
+        int count = input.read(target);
+        if (count < 0) {
+            inputEnded = true;
+        } else {
+            mine.writerIndex(mine.writerIndex() + count);
+        }
+    }
+
+    /// Reads one command or annotation at the position, and moves past it.
+    ///
+    /// @return false when it is incomplete
+    private boolean readItem(CommandBlock block) throws IOException {
+        ByteBuf mine = block.bytes;
+        int start = at;
+        wanted = 0;
+        if (start >= mine.writerIndex()) {
+            return false;
+        }
+        byte first = mine.getByte(start);
+        if (first == '#') {
+            return readAnnotation(mine);
+        }
+        if (first != '*') {
+            throw damaged(
+                    start, "expected '*' before a command, got " + shown(mine.getByte(start)));
+        }
+        int mark = block.mark();
+        if (!readCommand(block)) {
+            at = start;
+            block.rewind(mark);
+            return false;
+        }
+        take(block, mark);
+        return true;
+    }
+
+    private boolean readAnnotation(ByteBuf mine) throws IOException {
+        int length = Math.min(mine.writerIndex() - at, ANNOTATION_BYTES_MAX);
+        int end = mine.indexOf(at, at + length, (byte) '\n');
+        if (end < 0) {
+            if (length == ANNOTATION_BYTES_MAX) {
+                throw damaged(at, "annotation of more than " + ANNOTATION_BYTES_MAX + " bytes");
+            }
+            return false;
+        }
+        String text = mine.toString(at, end - at, ISO_8859_1);
+        if (!annotations.onAnnotation(bufferOffset + at, text)) {
+            stopped = true;
+            return false;
+        }
+        at = end + 1;
+        return true;
+    }
+
+    private boolean readCommand(CommandBlock block) throws IOException {
+        ByteBuf mine = block.bytes;
+        long count = readNumber(mine, "command");
+        if (count == INCOMPLETE) {
+            return false;
+        }
+        if (count < 1 || count > Integer.MAX_VALUE / 4) {
+            throw damaged(at, "command of " + count + " arguments");
+        }
+        block.add((int) count);
+        for (long i = 0; i < count; i++) {
+            if (at >= mine.writerIndex()) {
+                return false;
+            }
+            if (mine.getByte(at) != '$') {
+                throw damaged(
+                        at, "expected '$' before an argument, got " + shown(mine.getByte(at)));
+            }
+            long length = readNumber(mine, "argument");
+            if (length == INCOMPLETE) {
+                return false;
+            }
+            if (bufferOffset + at + length + 2 > fileBytes) {
+                // The file is too short for it, so no memory is reserved.
+                cutOffHere(mine);
+                return false;
+            }
+            if (length > HELD_BYTES_MAX - at - 2L) {
+                throw damaged(at, "argument of " + length + " bytes");
+            }
+            if (mine.writerIndex() - at < length + 2) {
+                wanted = at + (int) length + 2;
+                return false;
+            }
+            block.add(at);
+            block.add((int) length);
+            at += (int) length;
+            if (mine.getByte(at) != '\r' || mine.getByte(at + 1) != '\n') {
+                throw damaged(at, "argument is not followed by a line end");
+            }
+            at += 2;
+        }
+        return true;
+    }
+
+    /// The command at the position is incomplete, and the file ends before it does.
+    private void cutOffHere(ByteBuf mine) {
+        inputEnded = true;
+        wanted = mine.writerIndex();
+    }
+
+    /// Reads `*<count>\r\n` or `$<length>\r\n`.
+    private long readNumber(ByteBuf mine, String of) throws AofFormatException {
+        long number = 0;
+        int digits = 0;
+        for (int i = at + 1; ; i++) {
+            if (i - at > NUMBER_LINE_BYTES_MAX) {
+                throw damaged(at, of + " without a valid number");
+            }
+            if (i >= mine.writerIndex()) {
+                return INCOMPLETE;
+            }
+            byte b = mine.getByte(i);
+            if (b >= '0' && b <= '9' && digits < 18) {
+                number = number * 10 + b - '0';
+                digits++;
+                continue;
+            }
+            if (b != '\r' || digits == 0) {
+                throw damaged(at, of + " without a valid number");
+            }
+            if (i + 1 >= mine.writerIndex()) {
+                return INCOMPLETE;
+            }
+            if (mine.getByte(i + 1) != '\n') {
+                throw damaged(i, "number is not followed by a line end");
+            }
+            at = i + 2;
+            return number;
+        }
+    }
+
+    /// Adds a complete command to the block. MULTI and EXEC are left out, but keep the commands between them together.
+    private void take(CommandBlock block, int mark) {
+        if (block.word(mark) == 1 || inTransaction) {
+            int index = block.word(mark + 1);
+            int length = block.word(mark + 2);
+            if (!inTransaction && is(block.bytes, index, length, "multi")) {
+                inTransaction = true;
+                block.rewind(mark);
+                return;
+            }
+            if (is(block.bytes, index, length, "exec")) {
+                inTransaction = false;
+                block.rewind(mark);
+                return;
+            }
+        }
+        block.commandEnds();
+    }
+
+    private static boolean is(ByteBuf bytes, int index, int length, String word) {
+        if (length != word.length()) {
+            return false;
+        }
+        for (int i = 0; i < length; i++) {
+            if ((bytes.getByte(index + i) | 0x20) != word.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static String shown(byte b) {
+        return b > ' ' && b < 0x7F ? "'" + (char) b + "'" : String.format("0x%02x", b & 0xFF);
+    }
+
+    private AofFormatException damaged(int index, String reason) {
+        return new AofFormatException(bufferOffset + index, reason);
+    }
+}

@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.formats.memory;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
+import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
+
+import io.netty.util.internal.PlatformDependent;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Objects;
+
+/// Native memory by raw address. This is the only class that reads and writes bytes outside the Java heap.
+///
+/// Addresses come from an allocator or a buffer. Nothing is checked here, so that the JIT turns each call into one instruction: the caller
+/// must make sure that an address is within bounds. Integers are little-endian and may be unaligned.
+///
+/// Thread: stateless; called by the thread that owns the memory.
+public final class Memory {
+    /// The whole address space as one segment, so that an address is an offset into it and no segment is created per access.
+    private static final MemorySegment ALL = everything();
+
+    private static final ValueLayout.OfShort I16 =
+            JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+    private static final ValueLayout.OfInt I32 =
+            JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+    private static final ValueLayout.OfLong I64 =
+            JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+    private static final int SHORT_COPY_BYTES_MAX = 4 * Long.BYTES;
+
+    /// Whether Netty's raw access can be used. The same access through a segment is some twenty calls deep, which is slow until it is compiled,
+    /// and slow to compile (ADR 30).
+    private static final boolean RAW =
+            PlatformDependent.hasUnsafe()
+                    && PlatformDependent.isUnaligned()
+                    && !PlatformDependent.BIG_ENDIAN_NATIVE_ORDER;
+
+    private Memory() {}
+
+    @SuppressWarnings("restricted") // The whole point: see the class comment.
+    private static MemorySegment everything() {
+        return MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
+    }
+
+    public static byte getByte(long address) {
+        return RAW ? PlatformDependent.getByte(address) : ALL.get(JAVA_BYTE, address);
+    }
+
+    public static void putByte(long address, byte value) {
+        if (RAW) {
+            PlatformDependent.putByte(address, value);
+        } else {
+            ALL.set(JAVA_BYTE, address, value);
+        }
+    }
+
+    public static short getShort(long address) {
+        return RAW ? PlatformDependent.getShort(address) : ALL.get(I16, address);
+    }
+
+    public static void putShort(long address, short value) {
+        if (RAW) {
+            PlatformDependent.putShort(address, value);
+        } else {
+            ALL.set(I16, address, value);
+        }
+    }
+
+    public static int getInt(long address) {
+        return RAW ? PlatformDependent.getInt(address) : ALL.get(I32, address);
+    }
+
+    public static void putInt(long address, int value) {
+        if (RAW) {
+            PlatformDependent.putInt(address, value);
+        } else {
+            ALL.set(I32, address, value);
+        }
+    }
+
+    public static long getLong(long address) {
+        return RAW ? PlatformDependent.getLong(address) : ALL.get(I64, address);
+    }
+
+    public static void putLong(long address, long value) {
+        if (RAW) {
+            PlatformDependent.putLong(address, value);
+        } else {
+            ALL.set(I64, address, value);
+        }
+    }
+
+    /// {@return the first 8 of `bytes` bytes as one number, filled up with zeros} There must be at least one; no others are read.
+    public static long getPrefix(long address, int bytes) {
+        if (bytes >= Long.BYTES) {
+            return getLong(address);
+        }
+        if (bytes >= Integer.BYTES) {
+            int last = bytes - Integer.BYTES;
+            return (getInt(address) & 0xFFFF_FFFFL)
+                    | (getInt(address + last) & 0xFFFF_FFFFL) << (8 * last);
+        }
+        int middle = bytes >> 1;
+        int last = bytes - 1;
+        return (getByte(address) & 0xFF)
+                | (getByte(address + middle) & 0xFF) << (8 * middle)
+                | (getByte(address + last) & 0xFF) << (8 * last);
+    }
+
+    /// {@return a buffer of the `bytes` bytes from `address` on, for code that accepts only buffers; it does not keep the memory
+    /// allocated}
+    public static ByteBuffer buffer(long address, int bytes) {
+        return ALL.asSlice(address, bytes).asByteBuffer();
+    }
+
+    /// Copies `bytes` bytes from one address to another; the ranges may overlap.
+    public static void copy(long source, long target, long bytes) {
+        if (bytes <= SHORT_COPY_BYTES_MAX) {
+            copyShort(source, target, bytes);
+        } else if (RAW) {
+            PlatformDependent.copyMemory(source, target, bytes);
+        } else {
+            MemorySegment.copy(ALL, source, ALL, target, bytes);
+        }
+    }
+
+    /// Copies up to 32 bytes, the size of most keys and many values. The JVM's own copy uses masked vector instructions, which
+    /// also touch the next cache line and wait for it. Here the first and the last bytes are moved as words that may overlap;
+    /// everything is read before anything is written.
+    private static void copyShort(long source, long target, long bytes) {
+        if (bytes > 2 * Long.BYTES) {
+            long last = bytes - Long.BYTES;
+            long head = getLong(source);
+            long second = getLong(source + Long.BYTES);
+            long secondLast = getLong(source + last - Long.BYTES);
+            long tail = getLong(source + last);
+            putLong(target, head);
+            putLong(target + Long.BYTES, second);
+            putLong(target + last - Long.BYTES, secondLast);
+            putLong(target + last, tail);
+        } else if (bytes >= Long.BYTES) {
+            long last = bytes - Long.BYTES;
+            long head = getLong(source);
+            long tail = getLong(source + last);
+            putLong(target, head);
+            putLong(target + last, tail);
+        } else if (bytes >= Integer.BYTES) {
+            long last = bytes - Integer.BYTES;
+            int head = getInt(source);
+            int tail = getInt(source + last);
+            putInt(target, head);
+            putInt(target + last, tail);
+        } else if (bytes > 0) {
+            byte head = getByte(source);
+            byte middle = getByte(source + (bytes >> 1));
+            byte tail = getByte(source + bytes - 1);
+            putByte(target, head);
+            putByte(target + (bytes >> 1), middle);
+            putByte(target + bytes - 1, tail);
+        }
+    }
+
+    /// Copies `bytes` bytes of native memory into `target`, from `targetIndex` on.
+    public static void copyOut(long source, byte[] target, int targetIndex, int bytes) {
+        if (RAW) {
+            Objects.checkFromIndexSize(targetIndex, bytes, target.length);
+            PlatformDependent.copyMemory(source, target, targetIndex, bytes);
+        } else {
+            MemorySegment.copy(ALL, JAVA_BYTE, source, target, targetIndex, bytes);
+        }
+    }
+
+    /// Copies `bytes` bytes of `source`, from `sourceIndex` on, into native memory.
+    public static void copyIn(byte[] source, int sourceIndex, long target, int bytes) {
+        if (RAW) {
+            Objects.checkFromIndexSize(sourceIndex, bytes, source.length);
+            PlatformDependent.copyMemory(source, sourceIndex, target, bytes);
+        } else {
+            MemorySegment.copy(source, sourceIndex, ALL, JAVA_BYTE, target, bytes);
+        }
+    }
+
+    /// Sets `bytes` bytes from `address` on to `value`.
+    public static void fill(long address, long bytes, byte value) {
+        if (RAW) {
+            PlatformDependent.setMemory(address, bytes, value);
+        } else {
+            ALL.asSlice(address, bytes).fill(value);
+        }
+    }
+
+    /// {@return a negative number, 0 or a positive number, as the left range sorts before, equals or sorts after the right one;
+    /// bytes are unsigned}
+    public static int compare(long left, int leftBytes, long right, int rightBytes) {
+        int shared = Math.min(leftBytes, rightBytes);
+        int i = 0;
+        for (; i + 8 <= shared; i += 8) {
+            long ofLeft = getLong(left + i);
+            long ofRight = getLong(right + i);
+            if (ofLeft != ofRight) {
+                return Long.compareUnsigned(Long.reverseBytes(ofLeft), Long.reverseBytes(ofRight));
+            }
+        }
+        for (; i < shared; i++) {
+            int order = (getByte(left + i) & 0xFF) - (getByte(right + i) & 0xFF);
+            if (order != 0) {
+                return order;
+            }
+        }
+        return leftBytes - rightBytes;
+    }
+
+    /// {@return whether two ranges of `bytes` bytes are equal}
+    public static boolean equal(long left, long right, int bytes) {
+        int i = 0;
+        for (; i + 8 <= bytes; i += 8) {
+            if (getLong(left + i) != getLong(right + i)) {
+                return false;
+            }
+        }
+        for (; i < bytes; i++) {
+            if (getByte(left + i) != getByte(right + i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,275 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.formats.rdb;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.dunlin.formats.codec.IntegerText;
+import dev.dunlin.formats.codec.Lzf;
+import dev.dunlin.formats.memory.Blob;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Reads lengths, strings and floating-point numbers as RDB files encode them.
+///
+/// ```
+/// 00llllll            length 0..63                       11000000 + i8     a string: the integer in decimal
+/// 01llllll llllllll   length 0..16383                    11000001 + i16    the same
+/// 10000000 + u32 BE   length                             11000010 + i32    the same
+/// 10000001 + u64 BE   length                             11000011 + c u .. a string of u bytes, LZF in c bytes
+/// ```
+///
+/// Thread: one reader.
+final class RdbDecoder {
+    private static final int LENGTH_32 = 0x80;
+    private static final int LENGTH_64 = 0x81;
+    private static final int STRING_INT8 = 0xc0;
+    private static final int STRING_INT16 = 0xc1;
+    private static final int STRING_INT32 = 0xc2;
+    private static final int STRING_LZF = 0xc3;
+
+    /// More than any writer needs for a double.
+    private static final int SCORE_CHARS_MAX = 128;
+
+    /// Keys and names stay on the Java heap, where a few copies must fit. Commands refuse longer ones too.
+    private static final long NAME_BYTES_MAX = Runtime.getRuntime().maxMemory() / 5;
+
+    private final RdbInput input;
+    private final RdbLimits limits;
+    private final ReaderMemory memory = new ReaderMemory();
+
+    /// The key whose value is being read; null in a payload, and between keys.
+    private byte @Nullable [] key;
+
+    private final byte[] digits = new byte[IntegerText.TEXT_BYTES_MAX];
+
+    RdbDecoder(RdbInput input, RdbLimits limits) {
+        this.input = input;
+        this.limits = limits;
+    }
+
+    RdbInput input() {
+        return input;
+    }
+
+    ReaderMemory memory() {
+        return memory;
+    }
+
+    byte @Nullable [] key() {
+        return key;
+    }
+
+    void key(byte @Nullable [] current) {
+        key = current;
+    }
+
+    RdbFormatException unsupported(Unsupported data) {
+        return new RdbFormatException(input.offset(), data.problem(key), data.nextStep());
+    }
+
+    RdbFormatException corrupt(String reason) {
+        return input.corrupt(reason);
+    }
+
+    /// {@return a 64-bit field that is encoded as a length but may be any number}
+    long readNumber() throws IOException {
+        return readNumber(input.readByte());
+    }
+
+    private long readNumber(int lead) throws IOException {
+        if (lead < 0x40) {
+            return lead;
+        }
+        if (lead < 0x80) {
+            return ((lead & 0x3fL) << 8) | input.readByte();
+        }
+        return switch (lead) {
+            case LENGTH_32 -> Integer.reverseBytes(input.readInt()) & 0xffffffffL;
+            case LENGTH_64 -> Long.reverseBytes(input.readLong());
+            default -> throw corrupt("length expected, found byte " + lead);
+        };
+    }
+
+    /// {@return how many items follow, each of which takes at least `bytesMin` bytes; more than the input
+    /// can contain are an error}
+    long readCount(String what, int bytesMin) throws IOException {
+        long count = readNumber();
+        if (count < 0 || count > input.remainingMax() / bytesMin) {
+            throw corrupt(
+                    Long.toUnsignedString(count)
+                            + " "
+                            + what
+                            + " announced, "
+                            + input.remainingMax()
+                            + " bytes left");
+        }
+        return count;
+    }
+
+    /// {@return a number that must fit a non-negative int}
+    int readSmallNumber(String what) throws IOException {
+        long number = readNumber();
+        if (number < 0 || number > Integer.MAX_VALUE) {
+            throw corrupt(what + " " + Long.toUnsignedString(number));
+        }
+        return (int) number;
+    }
+
+    /// {@return the value of a key that is a string}
+    RdbValue readStringValue() throws IOException {
+        if (input.remainingMax() == RdbSource.UNKNOWN) {
+            // Memory for the whole string is taken at its first piece, so its length must be true.
+            return new RdbValue.StringBytes(readString());
+        }
+        int lead = input.readByte();
+        if (lead == LENGTH_32) {
+            int bytes = checkedBytes(readNumber(lead));
+            return bytes < LongString.BYTES_MIN
+                    ? new RdbValue.StringBytes(input.readBytes(bytes))
+                    : LongString.plain(input, bytes);
+        }
+        if (lead == STRING_LZF) {
+            int packedBytes = checkedBytes(readNumber());
+            int bytes = readPlainBytes(packedBytes);
+            return bytes < LongString.BYTES_MIN
+                    ? new RdbValue.StringBytes(readCompressed(packedBytes, bytes))
+                    : LongString.compressed(input, packedBytes, bytes);
+        }
+        return new RdbValue.StringBytes(readString(lead));
+    }
+
+    /// {@return a string of any length; [ReaderMemory] says how long it is valid}
+    Blob readBlob() throws IOException {
+        RdbValue value = readStringValue();
+        if (!(value instanceof LongString pieces)) {
+            return Blob.of(((RdbValue.StringBytes) value).bytes());
+        }
+        ByteBuf whole = memory.forString(pieces.bytes());
+        pieces.appendTo(whole);
+        return Blob.of(whole);
+    }
+
+    /// {@return a key or a name, on the Java heap}
+    byte[] readString() throws IOException {
+        return readString(input.readByte());
+    }
+
+    private byte[] readString(int lead) throws IOException {
+        return switch (lead) {
+            case STRING_INT8 -> decimal((byte) input.readByte());
+            case STRING_INT16 -> decimal(input.readShort());
+            case STRING_INT32 -> decimal(input.readInt());
+            case STRING_LZF -> {
+                int packedBytes = checkedBytes(readNumber());
+                yield readCompressed(packedBytes, readPlainBytes(packedBytes));
+            }
+            default -> {
+                if (lead > STRING_LZF) {
+                    throw corrupt("string expected, found byte " + lead);
+                }
+                int bytes = checkedBytes(readNumber(lead));
+                input.expect(bytes);
+                requireHeap(bytes);
+                yield input.readBytes(bytes);
+            }
+        };
+    }
+
+    /// {@return a string of one char per byte, for names and numbers}
+    String readText() throws IOException {
+        return new String(readString(), ISO_8859_1);
+    }
+
+    private int readPlainBytes(int packedBytes) throws IOException {
+        int bytes = checkedBytes(readNumber());
+        if (bytes > (long) packedBytes * Lzf.EXPANSION_MAX) {
+            throw corrupt(bytes + " bytes cannot come out of " + packedBytes + " compressed ones");
+        }
+        return bytes;
+    }
+
+    private void requireHeap(int bytes) throws RdbFormatException {
+        if (bytes > NAME_BYTES_MAX) {
+            throw new RdbFormatException(
+                    input.offset(),
+                    "a key or name of " + bytes + " bytes needs a Java heap of five times that",
+                    "raise DUNLIN_HEAP");
+        }
+    }
+
+    private byte[] readCompressed(int packedBytes, int bytes) throws IOException {
+        input.expect(packedBytes);
+        requireHeap(Math.max(packedBytes, bytes));
+        byte[] packed = input.readBytes(packedBytes);
+        byte[] plain = new byte[bytes];
+        Lzf.Outcome outcome = Lzf.decompress(packed, 0, packedBytes, plain, 0, bytes);
+        return switch (outcome) {
+            case OK -> plain;
+            case INPUT_TRUNCATED -> throw corrupt("compressed string: input ends early");
+            case OUTPUT_OVERFLOW ->
+                    throw corrupt("compressed string: more than " + bytes + " bytes");
+            case OUTPUT_SHORT -> throw corrupt("compressed string: less than " + bytes + " bytes");
+            case REFERENCE_BEFORE_START ->
+                    throw corrupt("compressed string: reference before its start");
+        };
+    }
+
+    int checkedBytes(long bytes) throws RdbFormatException {
+        if (bytes < 0 || bytes > limits.stringBytesMax()) {
+            throw corrupt(
+                    "a string of "
+                            + Long.toUnsignedString(bytes)
+                            + " bytes, "
+                            + limits.stringBytesMax()
+                            + " are allowed");
+        }
+        return (int) bytes;
+    }
+
+    private byte[] decimal(long value) {
+        return Arrays.copyOf(digits, IntegerText.write(value, digits, 0));
+    }
+
+    /// {@return a number that is stored as eight bytes, IEEE 754}
+    double readDouble() throws IOException {
+        return Double.longBitsToDouble(input.readLong());
+    }
+
+    /// {@return a number that is stored as text after its length, like the scores of old sorted sets}
+    double readTextDouble() throws IOException {
+        int bytes = input.readByte();
+        return switch (bytes) {
+            case 253 -> Double.NaN;
+            case 254 -> Double.POSITIVE_INFINITY;
+            case 255 -> Double.NEGATIVE_INFINITY;
+            default -> parseScore(Blob.of(input.readBytes(bytes)));
+        };
+    }
+
+    /// {@return the number in a score's text, parsed like C's `strtod` does, but without hexadecimal}
+    double parseScore(Blob text) throws RdbFormatException {
+        if (text.isNative()) {
+            throw corrupt("score expected, found " + text.bytes() + " bytes of other text");
+        }
+        String number = new String(text.array(), ISO_8859_1);
+        return switch (number) {
+            case "inf", "+inf" -> Double.POSITIVE_INFINITY;
+            case "-inf" -> Double.NEGATIVE_INFINITY;
+            default -> parseFinite(number);
+        };
+    }
+
+    private double parseFinite(String number) throws RdbFormatException {
+        if (number.length() <= SCORE_CHARS_MAX
+                && number.chars().allMatch(c -> "0123456789+-.eE".indexOf(c) >= 0)) {
+            try {
+                return Double.parseDouble(number);
+            } catch (NumberFormatException e) {
+                // Reported below, with the offset.
+            }
+        }
+        throw corrupt("score expected, found " + number.length() + " bytes of other text");
+    }
+}

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.formats.rdb;
+
+import dev.dunlin.formats.codec.IntegerText;
+import dev.dunlin.formats.codec.Lzf;
+import dev.dunlin.formats.memory.Memory;
+import io.netty.buffer.ByteBuf;
+import java.util.function.LongConsumer;
+
+/// Appends lengths, strings and values to a buffer, as RDB version 10 encodes them; for files and for DUMP payloads.
+///
+/// Strings come from an array or directly from native memory. As in Redis, a string that is an integer of up to 32 bits is stored
+/// as an integer, and a string of more than 20 bytes is compressed when that saves at least four. Unlike in Redis, strings longer
+/// than [#COMPRESS_BYTES_MAX] are not compressed, so that no string costs the loop more than a copy.
+///
+/// Thread: one; keeps scratch memory between calls.
+public final class RdbEncoder {
+    /// Longer strings are written raw: compressing one of this size takes well below a millisecond.
+    public static final int COMPRESS_BYTES_MAX = 64 * 1024;
+
+    private static final int COMPRESS_BYTES_MIN = 21;
+    private static final int COMPRESS_SAVES_MIN = 4;
+    private static final int INTEGER_TEXT_BYTES_MAX = 11;
+
+    private final boolean compress;
+    private final Lzf.Compressor compressor = new Lzf.Compressor();
+    private final byte[] plain;
+    private final byte[] packed;
+    private final byte[] digits = new byte[IntegerText.TEXT_BYTES_MAX];
+
+    /// @param compress whether long strings are compressed (`rdbcompression`)
+    public RdbEncoder(boolean compress) {
+        this.compress = compress;
+        this.plain = new byte[compress ? COMPRESS_BYTES_MAX : 0];
+        this.packed = new byte[compress ? COMPRESS_BYTES_MAX : 0];
+    }
+
+    public boolean compresses() {
+        return compress;
+    }
+
+    /// Appends a string value in native memory with its type.
+    public void stringValue(ByteBuf out, long address, int bytes) {
+        out.writeByte(RdbType.STRING.code());
+        string(out, address, bytes);
+    }
+
+    /// Appends a string value with its type.
+    public void stringValue(ByteBuf out, byte[] text, int index, int bytes) {
+        out.writeByte(RdbType.STRING.code());
+        string(out, text, index, bytes);
+    }
+
+    /// Appends the decimal text of an integer as a string value with its type.
+    public void stringValue(ByteBuf out, long value) {
+        out.writeByte(RdbType.STRING.code());
+        string(out, value);
+    }
+
+    /// Appends the type of a hash and the number of its pairs, at least one. Two strings for each pair must follow.
+    public void hashHeader(ByteBuf out, long pairs) {
+        out.writeByte(RdbType.HASH.code());
+        length(out, pairs);
+    }
+
+    /// Appends a length in its shortest form.
+    public void length(ByteBuf out, long length) {
+        if (length >= 0 && length < 64) {
+            out.writeByte((int) length);
+        } else if (length >= 0 && length < 16384) {
+            out.writeShort(0x4000 | (int) length);
+        } else if (length >= 0 && length <= 0xffffffffL) {
+            out.writeByte(0x80);
+            out.writeInt((int) length);
+        } else {
+            out.writeByte(0x81);
+            out.writeLong(length);
+        }
+    }
+
+    /// Appends a string that is in native memory.
+    public void string(ByteBuf out, long address, int bytes) {
+        if (bytes <= INTEGER_TEXT_BYTES_MAX) {
+            Memory.copyOut(address, digits, 0, bytes);
+            if (integer(out, digits, 0, bytes)) {
+                return;
+            }
+        } else if (isCompressible(bytes)) {
+            Memory.copyOut(address, plain, 0, bytes);
+            if (compressed(out, plain, 0, bytes)) {
+                return;
+            }
+        }
+        length(out, bytes);
+        raw(out, address, bytes);
+    }
+
+    /// Appends a string.
+    public void string(ByteBuf out, byte[] text, int index, int bytes) {
+        if (bytes <= INTEGER_TEXT_BYTES_MAX) {
+            if (integer(out, text, index, bytes)) {
+                return;
+            }
+        } else if (isCompressible(bytes) && compressed(out, text, index, bytes)) {
+            return;
+        }
+        length(out, bytes);
+        out.writeBytes(text, index, bytes);
+    }
+
+    /// Appends a string that is not an integer, and that exists nowhere yet.
+    ///
+    /// @param out a buffer in native memory
+    /// @param writer writes exactly `bytes` bytes to the address that it is given
+    public void blob(ByteBuf out, int bytes, LongConsumer writer) {
+        int start = out.writerIndex();
+        length(out, bytes);
+        out.ensureWritable(bytes);
+        int end = out.writerIndex() + bytes;
+        long address = out.memoryAddress() + out.writerIndex();
+        writer.accept(address);
+        if (isCompressible(bytes)) {
+            Memory.copyOut(address, plain, 0, bytes);
+            if (compressed(out.writerIndex(start), plain, 0, bytes)) {
+                return;
+            }
+        }
+        out.writerIndex(end);
+    }
+
+    /// Appends the decimal text of an integer.
+    public void string(ByteBuf out, long value) {
+        string(out, digits, 0, IntegerText.write(value, digits, 0));
+    }
+
+    /// Appends bytes of native memory as they are: a piece of a long string whose length was appended before.
+    public void raw(ByteBuf out, long address, int bytes) {
+        out.ensureWritable(bytes);
+        int index = out.writerIndex();
+        if (out.hasMemoryAddress()) {
+            Memory.copy(address, out.memoryAddress() + index, bytes);
+        } else if (out.hasArray()) {
+            Memory.copyOut(address, out.array(), out.arrayOffset() + index, bytes);
+        } else {
+            byte[] copy = new byte[bytes];
+            Memory.copyOut(address, copy, 0, bytes);
+            out.setBytes(index, copy);
+        }
+        out.writerIndex(index + bytes);
+    }
+
+    private boolean integer(ByteBuf out, byte[] text, int index, int bytes) {
+        if (!IntegerText.isCanonical(text, index, bytes)) {
+            return false;
+        }
+        long value = IntegerText.parse(text, index, bytes);
+        if (value == (byte) value) {
+            out.writeByte(0xc0);
+            out.writeByte((int) value);
+        } else if (value == (short) value) {
+            out.writeByte(0xc1);
+            out.writeShortLE((int) value);
+        } else if (value == (int) value) {
+            out.writeByte(0xc2);
+            out.writeIntLE((int) value);
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private boolean isCompressible(int bytes) {
+        return compress && bytes >= COMPRESS_BYTES_MIN && bytes <= COMPRESS_BYTES_MAX;
+    }
+
+    private boolean compressed(ByteBuf out, byte[] text, int index, int bytes) {
+        int packedBytes =
+                compressor.compress(text, index, bytes, packed, 0, bytes - COMPRESS_SAVES_MIN);
+        if (packedBytes == 0) {
+            return false;
+        }
+        out.writeByte(0xc3);
+        length(out, packedBytes);
+        length(out, bytes);
+        out.writeBytes(packed, 0, packedBytes);
+        return true;
+    }
+}

@@ -1,0 +1,293 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.formats.rdb;
+
+import dev.dunlin.formats.memory.Blob;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a stream part by part, with the same checks as Redis's own loader. Each entry of a node is checked as well.
+///
+/// Thread: one reader.
+final class StreamReader {
+    private static final int ID_BYTES = 16;
+
+    /// Value of a counter that is not known.
+    private static final long UNKNOWN = -1;
+
+    private enum Phase {
+        BEGIN,
+        NODES,
+        FACTS,
+        GROUPS,
+        PENDING,
+        CONSUMERS,
+        OWNED,
+        END
+    }
+
+    private final RdbDecoder decoder;
+    private final RdbType type;
+    private Phase phase = Phase.BEGIN;
+    private long nodesLeft;
+    private long groupsLeft;
+    private long pendingLeft;
+    private long consumersLeft;
+    private long ownedLeft;
+
+    private boolean hasNode;
+    private long lastNodeMs;
+    private long lastNodeSeq;
+    private long entries;
+
+    private byte[] group = {};
+    private byte[] consumer = {};
+    private boolean hasGroup;
+    private boolean hasConsumer;
+    private final PendingIds pendingIds;
+
+    StreamReader(RdbDecoder decoder, RdbType type) {
+        this.decoder = decoder;
+        this.type = type;
+        this.pendingIds = new PendingIds(decoder);
+    }
+
+    RdbType type() {
+        return type;
+    }
+
+    /// {@return the next part, or null after the last}
+    @Nullable StreamPart next() throws IOException {
+        StreamPart part = null;
+        while (part == null && phase != Phase.END) {
+            part = step();
+        }
+        return part;
+    }
+
+    /// {@return a part, or null when this step only led to another phase}
+    private @Nullable StreamPart step() throws IOException {
+        switch (phase) {
+            case BEGIN -> {
+                nodesLeft = decoder.readCount("stream nodes", 2);
+                phase = Phase.NODES;
+            }
+            case NODES -> {
+                if (nodesLeft > 0) {
+                    nodesLeft--;
+                    return node();
+                }
+                phase = Phase.FACTS;
+            }
+            case FACTS -> {
+                StreamPart facts = facts();
+                groupsLeft = decoder.readCount("consumer groups", 1);
+                phase = Phase.GROUPS;
+                return facts;
+            }
+            case GROUPS -> {
+                if (groupsLeft > 0) {
+                    groupsLeft--;
+                    phase = Phase.PENDING;
+                    return group();
+                }
+                skipIdempotencyState();
+                phase = Phase.END;
+            }
+            case PENDING -> {
+                if (pendingLeft > 0) {
+                    return pending();
+                }
+                consumersLeft = decoder.readCount("consumers", 1);
+                hasConsumer = false;
+                phase = Phase.CONSUMERS;
+            }
+            case CONSUMERS -> {
+                if (consumersLeft > 0) {
+                    consumersLeft--;
+                    phase = Phase.OWNED;
+                    return consumer();
+                }
+                skipReleasedEntries();
+                if (!pendingIds.allHaveOwners()) {
+                    throw decoder.corrupt("stream: a pending entry without a consumer");
+                }
+                phase = Phase.GROUPS;
+            }
+            case OWNED -> {
+                if (ownedLeft > 0) {
+                    return owned();
+                }
+                phase = Phase.CONSUMERS;
+            }
+            case END -> {}
+        }
+        return null;
+    }
+
+    private StreamPart node() throws IOException {
+        byte[] id = decoder.readString();
+        if (id.length != ID_BYTES) {
+            throw decoder.corrupt("stream: a node id of " + id.length + " bytes");
+        }
+        long ms = ms(id);
+        long seq = seq(id);
+        if (hasNode && lastNodeMs == ms && lastNodeSeq == seq) {
+            throw decoder.corrupt("stream: a node twice");
+        }
+        if (hasNode && !isBefore(lastNodeMs, lastNodeSeq, ms, seq)) {
+            throw decoder.corrupt("stream: nodes out of order");
+        }
+        hasNode = true;
+        lastNodeMs = ms;
+        lastNodeSeq = seq;
+        Blob listpack = decoder.readBlob();
+        entries += new StreamNodeCheck(decoder).liveEntries(listpack);
+        return new StreamPart.Node(ms, seq, listpack);
+    }
+
+    private static boolean isBefore(long leftMs, long leftSeq, long ms, long seq) {
+        int order = Long.compareUnsigned(leftMs, ms);
+        return order < 0 || (order == 0 && Long.compareUnsigned(leftSeq, seq) < 0);
+    }
+
+    private StreamPart facts() throws IOException {
+        long length = decoder.readNumber();
+        if (length != 0 && !hasNode) {
+            throw decoder.corrupt("stream: entries without nodes");
+        }
+        if (length != entries) {
+            throw decoder.corrupt(
+                    "stream: " + length + " entries stated, " + entries + " in its nodes");
+        }
+        long lastMs = decoder.readNumber();
+        long lastSeq = decoder.readNumber();
+        if (type == RdbType.STREAM) {
+            return new StreamPart.Facts(length, lastMs, lastSeq, false, 0, 0, 0, 0, length);
+        }
+        return new StreamPart.Facts(
+                length,
+                lastMs,
+                lastSeq,
+                true,
+                decoder.readNumber(),
+                decoder.readNumber(),
+                decoder.readNumber(),
+                decoder.readNumber(),
+                decoder.readNumber());
+    }
+
+    private StreamPart group() throws IOException {
+        group = nameAfter(hasGroup ? group : null, "stream: a consumer group twice");
+        hasGroup = true;
+        long lastMs = decoder.readNumber();
+        long lastSeq = decoder.readNumber();
+        boolean complete = type != RdbType.STREAM;
+        long entriesRead = complete ? decoder.readNumber() : UNKNOWN;
+        pendingLeft = decoder.readCount("pending entries", ID_BYTES);
+        pendingIds.clear();
+        return new StreamPart.Group(group, lastMs, lastSeq, complete, entriesRead);
+    }
+
+    private StreamPart pending() throws IOException {
+        int count = (int) Math.min(StreamPart.IDS_MAX, pendingLeft);
+        pendingLeft -= count;
+        long[] ids = new long[2 * count];
+        long[] deliveredMs = new long[count];
+        long[] deliveries = new long[count];
+        for (int i = 0; i < count; i++) {
+            byte[] id = decoder.input().readBytes(ID_BYTES);
+            pendingIds.add(ms(id), seq(id));
+            ids[2 * i] = ms(id);
+            ids[2 * i + 1] = seq(id);
+            deliveredMs[i] = decoder.input().readLong();
+            deliveries[i] = decoder.readNumber();
+        }
+        return new StreamPart.Pending(group, ids, deliveredMs, deliveries);
+    }
+
+    private StreamPart consumer() throws IOException {
+        consumer = nameAfter(hasConsumer ? consumer : null, "stream: a consumer twice");
+        hasConsumer = true;
+        long seenMs = decoder.input().readLong();
+        long activeMs =
+                type.code() >= RdbType.STREAM_3.code() ? decoder.input().readLong() : seenMs;
+        ownedLeft = decoder.readCount("pending entries", ID_BYTES);
+        return new StreamPart.Consumer(group, consumer, seenMs, activeMs);
+    }
+
+    private StreamPart owned() throws IOException {
+        int count = (int) Math.min(StreamPart.IDS_MAX, ownedLeft);
+        ownedLeft -= count;
+        long[] ids = new long[2 * count];
+        for (int i = 0; i < count; i++) {
+            byte[] id = decoder.input().readBytes(ID_BYTES);
+            // Each entry belongs to one consumer. This finds both an entry that is
+            // claimed twice and one that the group does not have.
+            if (!pendingIds.own(ms(id), seq(id))) {
+                throw decoder.corrupt(
+                        "stream: a consumer's pending entry that its group does not have");
+            }
+            ids[2 * i] = ms(id);
+            ids[2 * i + 1] = seq(id);
+        }
+        return new StreamPart.Owned(group, consumer, ids);
+    }
+
+    private static long ms(byte[] id) {
+        return ByteBuffer.wrap(id).getLong();
+    }
+
+    private static long seq(byte[] id) {
+        return ByteBuffer.wrap(id).getLong(Long.BYTES);
+    }
+
+    /// Servers write names in order, so a duplicate follows its twin. Others are found when they are stored.
+    private byte[] nameAfter(byte @Nullable [] previous, String ifEqual) throws IOException {
+        byte[] name = decoder.readString();
+        if (Arrays.equals(name, previous)) {
+            throw decoder.corrupt(ifEqual);
+        }
+        return name;
+    }
+
+    /// Reads how many entries of a group XNACK has released. Their ids would follow.
+    private void skipReleasedEntries() throws IOException {
+        if (type == RdbType.STREAM_5 && readUncopied() != 0) {
+            throw decoder.unsupported(Unsupported.RELEASED_ENTRIES);
+        }
+    }
+
+    /// Every stream has this section. Without remembered ids it holds only settings and counters of a command that Dunlin refuses.
+    ///
+    /// ```
+    /// duration | ids kept at most | producers | for each: name, ids, ... | ids ever added | duplicates ever seen
+    /// ```
+    private void skipIdempotencyState() throws IOException {
+        if (type.code() < RdbType.STREAM_4.code()) {
+            return;
+        }
+        ByteBuf payload = decoder.input().copyTo(null);
+        decoder.readNumber();
+        decoder.readNumber();
+        for (long left = decoder.readCount("producers", 2); left > 0; left--) {
+            decoder.readStringValue().drain();
+            if (decoder.readNumber() != 0) {
+                throw decoder.unsupported(Unsupported.IDEMPOTENT_IDS);
+            }
+        }
+        decoder.readNumber();
+        decoder.readNumber();
+        decoder.input().copyTo(payload);
+    }
+
+    /// {@return a number that is left out of the payload that [RdbReader] may be keeping}
+    private long readUncopied() throws IOException {
+        ByteBuf payload = decoder.input().copyTo(null);
+        long number = decoder.readNumber();
+        decoder.input().copyTo(payload);
+        return number;
+    }
+}

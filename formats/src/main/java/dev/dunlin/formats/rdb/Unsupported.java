@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.formats.rdb;
+
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// Valid data of another server that Dunlin cannot store, and what to do about it.
+///
+/// @param what completes the sentence "the key ..."
+public record Unsupported(String what, String nextStep) {
+    private static final int KEY_BYTES_SHOWN = 128;
+
+    static final Unsupported ARRAY =
+            new Unsupported(
+                    "is an array (ARSET)",
+                    "copy its elements to a list or hash on the source, and delete the array");
+    static final Unsupported IDEMPOTENT_IDS =
+            new Unsupported(
+                    "is a stream with idempotency state (XADD IDMP)",
+                    "stop using IDMP on the source, and wait for the stream's IDMP-DURATION to pass");
+    static final Unsupported RELEASED_ENTRIES =
+            new Unsupported(
+                    "is a stream with pending entries that have no consumer (XNACK)",
+                    "claim them with XAUTOCLAIM on the source, or acknowledge them");
+    static final Unsupported KEY_METADATA =
+            new Unsupported(
+                    "has key metadata of a module",
+                    "remove the metadata with that module on the source, or delete the key");
+
+    static final Unsupported LONG_SKETCH =
+            new Unsupported(
+                    "is a filter or sketch of more than 512 MB",
+                    "rebuild it as several smaller ones on the source");
+
+    public static Unsupported module(String typeName) {
+        return new Unsupported(
+                "has the module type " + typeName,
+                "delete the key on the source, or use clusterctl import --skip-modules");
+    }
+
+    /// {@return what cannot be stored}
+    ///
+    /// @param key null for a payload, which has none
+    public String problem(byte @Nullable [] key) {
+        return (key == null ? "the value " : "the key " + quoted(key) + " ")
+                + what
+                + ", which Dunlin does not support";
+    }
+
+    /// {@return the problem and the next step}
+    public String message(byte @Nullable [] key) {
+        return problem(key) + "; " + nextStep;
+    }
+
+    private static String quoted(byte[] key) {
+        var text = new StringBuilder("'");
+        for (int i = 0; i < Math.min(key.length, KEY_BYTES_SHOWN); i++) {
+            int c = key[i] & 0xff;
+            text.append(
+                    c >= ' ' && c < 127
+                            ? Character.toString(c)
+                            : String.format(Locale.ROOT, "\\x%02x", c));
+        }
+        return text.append(key.length > KEY_BYTES_SHOWN ? "...'" : "'").toString();
+    }
+}

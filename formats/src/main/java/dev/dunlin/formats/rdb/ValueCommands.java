@@ -1,0 +1,257 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.formats.rdb;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.dunlin.formats.memory.Blob;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Turns collections and streams into the commands that create them: `RPUSH`, `SADD`, `ZADD`, `HMSET`, `XADD`... with up to 64 items each.
+///
+/// Thread: one reader. Memory: one command, and the pending deliveries of one group of a stream.
+public final class ValueCommands {
+    private static final int ITEMS = 64;
+
+    /// A command of this size gets no further items.
+    private static final int COMMAND_BYTES = Blob.LONG_BYTES;
+
+    /// Receives the commands. Long words are valid only during the call.
+    @FunctionalInterface
+    public interface Sink {
+        void accept(List<Blob> command) throws IOException;
+    }
+
+    private final Sink sink;
+
+    // Used for the stream that is being written.
+    private final Map<String, long[]> deliveries = new HashMap<>();
+    private boolean streamHasEntries;
+    private StreamPart.@Nullable Facts streamFacts;
+    private boolean mayLosePending;
+
+    public ValueCommands(Sink sink) {
+        this.sink = sink;
+    }
+
+    /// Any collection but a vector set, which has no such commands.
+    public void collection(byte[] key, RdbValue.Collection from) throws IOException {
+        List<Blob> items = new ArrayList<>();
+        boolean more = true;
+        while (more) {
+            items.clear();
+            int count = 0;
+            long bytes = 0;
+            while (count < ITEMS && bytes < COMMAND_BYTES && (more = from.next())) {
+                int first = items.size();
+                from.addTo(items);
+                for (int i = first; i < items.size(); i++) {
+                    bytes += items.get(i).bytes();
+                }
+                count++;
+            }
+            if (!items.isEmpty()) {
+                piece(key, from.type(), items);
+            }
+        }
+    }
+
+    private void piece(byte[] key, RdbType type, List<Blob> items) throws IOException {
+        switch (type) {
+            case HASH, HASH_ZIPMAP, HASH_ZIPLIST, HASH_LISTPACK -> command("HMSET", key, items);
+            case HASH_METADATA,
+                    HASH_METADATA_PRE_GA,
+                    HASH_LISTPACK_TIMED,
+                    HASH_LISTPACK_TIMED_PRE_GA,
+                    HASH_TIMED_VALKEY ->
+                    timedPairs(key, items);
+            case SET, SET_INTSET, SET_LISTPACK -> command("SADD", key, items);
+            case LIST, LIST_ZIPLIST, LIST_QUICKLIST, LIST_QUICKLIST_2 ->
+                    command("RPUSH", key, items);
+            case SORTED_SET, SORTED_SET_2, SORTED_SET_ZIPLIST, SORTED_SET_LISTPACK -> {
+                List<Object> words = new ArrayList<>();
+                for (int i = 0; i < items.size(); i += 2) {
+                    words.add(score(items.get(i + 1).view().getDouble()));
+                    words.add(items.get(i));
+                }
+                command("ZADD", key, words);
+            }
+            default -> throw new IOException("a value of type " + type + " has no commands");
+        }
+    }
+
+    private void timedPairs(byte[] key, List<Blob> items) throws IOException {
+        List<Blob> pairs = new ArrayList<>();
+        for (int i = 0; i < items.size(); i += 3) {
+            pairs.add(items.get(i));
+            pairs.add(items.get(i + 1));
+        }
+        command("HMSET", key, pairs);
+        for (int i = 0; i < items.size(); i += 3) {
+            long timeMs = items.get(i + 2).view().getLong();
+            if (timeMs != 0) {
+                command("HPEXPIREAT", key, timeMs, "FIELDS", 1, items.get(i));
+            }
+        }
+    }
+
+    private static String score(double score) {
+        return Double.isInfinite(score) ? (score > 0 ? "inf" : "-inf") : Double.toString(score);
+    }
+
+    /// @param taken parts that the caller has already read from `parts`
+    /// @return whether it may have pending entries that were deleted or trimmed, which no command can create
+    public boolean stream(byte[] key, List<StreamPart> taken, RdbValue.StreamParts parts)
+            throws IOException {
+        streamHasEntries = false;
+        mayLosePending = false;
+        for (StreamPart part : taken) {
+            part(key, part);
+        }
+        for (StreamPart part = parts.next(); part != null; part = parts.next()) {
+            part(key, part);
+        }
+        deliveries.clear();
+        return mayLosePending;
+    }
+
+    private void part(byte[] key, StreamPart part) throws IOException {
+        switch (part) {
+            case StreamPart.Node node ->
+                    StreamEntries.each(
+                            node,
+                            (ms, seq, words) -> {
+                                streamHasEntries = true;
+                                command("XADD", key, id(ms, seq), words);
+                            });
+            case StreamPart.Facts facts -> facts(key, facts);
+            case StreamPart.Group group -> {
+                deliveries.clear();
+                String id = id(group.lastMs(), group.lastSeq());
+                if (group.complete()) {
+                    command(
+                            "XGROUP",
+                            "CREATE",
+                            key,
+                            group.name(),
+                            id,
+                            "ENTRIESREAD",
+                            group.entriesRead());
+                } else {
+                    command("XGROUP", "CREATE", key, group.name(), id);
+                }
+            }
+            case StreamPart.Pending pending -> {
+                mayLosePending |= mayBeDeleted(pending.ids()[0], pending.ids()[1]);
+                for (int i = 0; i < pending.deliveredMs().length; i++) {
+                    deliveries.put(
+                            id(pending.ids()[2 * i], pending.ids()[2 * i + 1]),
+                            new long[] {pending.deliveredMs()[i], pending.deliveries()[i]});
+                }
+            }
+            case StreamPart.Consumer consumer ->
+                    command("XGROUP", "CREATECONSUMER", key, consumer.group(), consumer.name());
+            case StreamPart.Owned owned -> owned(key, owned);
+        }
+    }
+
+    private void facts(byte[] key, StreamPart.Facts facts) throws IOException {
+        streamFacts = facts;
+        if (!streamHasEntries) {
+            // To create a stream without entries, add one that is trimmed at once.
+            command("XADD", key, "MAXLEN", 0, "0-1", "x", "y");
+        }
+        String last = id(facts.lastMs(), facts.lastSeq());
+        if (facts.complete()) {
+            command(
+                    "XSETID",
+                    key,
+                    last,
+                    "ENTRIESADDED",
+                    facts.entriesAdded(),
+                    "MAXDELETEDID",
+                    id(facts.maxDeletedMs(), facts.maxDeletedSeq()));
+        } else {
+            command("XSETID", key, last);
+        }
+    }
+
+    private boolean mayBeDeleted(long ms, long seq) {
+        StreamPart.Facts facts = Objects.requireNonNull(streamFacts);
+        return !facts.complete()
+                || facts.length() == 0
+                || compare(ms, seq, facts.firstMs(), facts.firstSeq()) < 0
+                || compare(ms, seq, facts.maxDeletedMs(), facts.maxDeletedSeq()) <= 0;
+    }
+
+    private static int compare(long ms, long seq, long otherMs, long otherSeq) {
+        return ms == otherMs
+                ? Long.compareUnsigned(seq, otherSeq)
+                : Long.compareUnsigned(ms, otherMs);
+    }
+
+    private void owned(byte[] key, StreamPart.Owned owned) throws IOException {
+        for (int i = 0; i < owned.ids().length; i += 2) {
+            String id = id(owned.ids()[i], owned.ids()[i + 1]);
+            long[] delivery = Objects.requireNonNull(deliveries.get(id));
+            command(
+                    "XCLAIM",
+                    key,
+                    owned.group(),
+                    owned.consumer(),
+                    0,
+                    id,
+                    "TIME",
+                    delivery[0],
+                    "RETRYCOUNT",
+                    delivery[1],
+                    "JUSTID",
+                    "FORCE");
+        }
+    }
+
+    private static String id(long ms, long seq) {
+        return Long.toUnsignedString(ms) + "-" + Long.toUnsignedString(seq);
+    }
+
+    /// Passes on a command, made of [#words].
+    public void command(Object... words) throws IOException {
+        sink.accept(blobs(words));
+    }
+
+    /// {@return the words of a command} They are given as texts of one char per byte, numbers, bytes, or lists of those.
+    public static List<byte[]> words(Object... words) {
+        return arrays(blobs(words));
+    }
+
+    /// {@return a command on the Java heap, which the caller may keep or change}
+    public static List<byte[]> arrays(List<Blob> command) {
+        List<byte[]> arrays = new ArrayList<>(command.size());
+        for (Blob word : command) {
+            arrays.add(word.array());
+        }
+        return arrays;
+    }
+
+    private static List<Blob> blobs(Object[] words) {
+        List<Blob> arguments = new ArrayList<>();
+        for (Object word : words) {
+            add(arguments, word);
+        }
+        return arguments;
+    }
+
+    private static void add(List<Blob> arguments, @Nullable Object word) {
+        switch (word) {
+            case Blob blob -> arguments.add(blob);
+            case byte[] bytes -> arguments.add(Blob.of(bytes));
+            case List<?> list -> list.forEach(each -> add(arguments, each));
+            case null, default -> arguments.add(Blob.of(String.valueOf(word).getBytes(ISO_8859_1)));
+        }
+    }
+}
