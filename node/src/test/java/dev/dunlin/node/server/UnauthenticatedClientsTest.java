@@ -13,14 +13,14 @@ import javax.net.SocketFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Many connections that never authenticate, at a node with little memory. `-Dstrangers=10000` runs the long form.
-class StrangersTest {
-    private static final int COUNT = Integer.getInteger("strangers", 400);
+/// Many connections that never authenticate, at a node with little memory. `-Dunauthenticated.clients=10000` runs the long form.
+class UnauthenticatedClientsTest {
+    private static final int COUNT = Integer.getInteger("unauthenticated.clients", 400);
 
     /// What the process may grow by: heap, direct memory and compiled code, and the TLS engine of each connection.
     private static final long GROWTH_BYTES_MAX = (192L << 20) + COUNT * 24L * 1024;
 
-    private enum Habit {
+    private enum Behaviour {
         SILENT(false, ""),
         ASKS_FOR_512_MB(false, "*2\r\n$4\r\nAUTH\r\n$536870912\r\n" + "x".repeat(20_000)),
         LONGEST_REQUEST_WITHOUT_ITS_END(
@@ -32,7 +32,7 @@ class StrangersTest {
         private final boolean tls;
         private final String bytes;
 
-        Habit(boolean tls, String bytes) {
+        Behaviour(boolean tls, String bytes) {
             this.tls = tls;
             this.bytes = bytes;
         }
@@ -41,7 +41,7 @@ class StrangersTest {
     @TempDir private Path dir;
 
     @Test
-    void givenACrowdOfStrangers_whenOthersWork_thenTheyAreServedAndMemoryIsBounded()
+    void givenManyUnauthenticatedClients_whenOthersWork_thenTheyAreServedAndMemoryIsBounded()
             throws Exception {
         var issued = new Authority(dir).issue("node");
         SocketFactory tls = issued.files().load().context().getSocketFactory();
@@ -62,58 +62,69 @@ class StrangersTest {
                         15_000,
                         options)) {
             TestNodes.await("the node answers", 120, node::answers);
-            try (var regular = new RawConnection(tlsPort, tls)) {
-                regular.call("CONFIG", "SET", "requirepass", "sesame");
+            try (var authenticated = new RawConnection(tlsPort, tls)) {
+                authenticated.call("CONFIG", "SET", "requirepass", "sesame");
                 long beforeBytes = node.residentBytes();
-                for (Habit habit : Habit.values()) {
-                    List<RawConnection> crowd = new ArrayList<>();
+                for (Behaviour behaviour : Behaviour.values()) {
+                    List<RawConnection> connections = new ArrayList<>();
                     try {
                         long slowestMs =
-                                gather(crowd, habit.tls ? tlsPort : node.port(), habit, regular);
-                        try (var newcomer = new RawConnection(tlsPort, tls)) {
-                            assertThat(newcomer.call("AUTH", "sesame")).isEqualTo("+OK");
-                            assertThat(newcomer.call("SET", "k", "x".repeat(1 << 20)))
-                                    .isEqualTo("+OK");
+                                connectAll(
+                                        connections,
+                                        behaviour.tls ? tlsPort : node.port(),
+                                        behaviour,
+                                        authenticated);
+                        try (var late = new RawConnection(tlsPort, tls)) {
+                            assertThat(late.call("AUTH", "sesame")).isEqualTo("+OK");
+                            assertThat(late.call("SET", "k", "x".repeat(1 << 20))).isEqualTo("+OK");
                         }
                         long grownBytes = node.residentBytes() - beforeBytes;
                         System.out.printf(
                                 "%s: %d of %d connected, grown by %d MiB, slowest PING %d ms%n",
-                                habit, clients(regular) - 1, COUNT, grownBytes >> 20, slowestMs);
+                                behaviour,
+                                clients(authenticated) - 1,
+                                COUNT,
+                                grownBytes >> 20,
+                                slowestMs);
                         assertThat(grownBytes).isLessThan(GROWTH_BYTES_MAX);
                     } finally {
-                        crowd.forEach(RawConnection::close);
+                        connections.forEach(RawConnection::close);
                     }
-                    TestNodes.await("the crowd is gone", 60, () -> clients(regular) == 1);
+                    TestNodes.await("they are gone", 60, () -> clients(authenticated) == 1);
                 }
-                assertThat(regular.call("INFO", "stats")).contains("evicted_clients:0");
+                assertThat(authenticated.call("INFO", "stats")).contains("evicted_clients:0");
             }
             assertThat(node.log()).doesNotContain("ERROR", "Exception");
             assertThat(node.log().lines().count()).isLessThan(60);
         }
     }
 
-    /// {@return the longest time that the regular client has waited meanwhile, in milliseconds}
-    private static long gather(
-            List<RawConnection> crowd, int port, Habit habit, RawConnection regular) {
+    /// {@return the longest time that the authenticated client has waited meanwhile, in milliseconds}
+    private static long connectAll(
+            List<RawConnection> connections,
+            int port,
+            Behaviour behaviour,
+            RawConnection authenticated) {
         long slowestNs = 0;
         for (int i = 0; i < COUNT; i++) {
-            var stranger = new RawConnection(port);
-            crowd.add(stranger);
+            var client = new RawConnection(port);
+            connections.add(client);
             try {
-                stranger.send(habit.bytes);
+                client.send(behaviour.bytes);
             } catch (UncheckedIOException disconnected) {
-                stranger.close();
+                client.close();
             }
             long startNs = System.nanoTime();
-            assertThat(regular.call("PING")).isEqualTo("+PONG");
+            assertThat(authenticated.call("PING")).isEqualTo("+PONG");
             slowestNs = Math.max(slowestNs, System.nanoTime() - startNs);
         }
         return slowestNs / 1_000_000;
     }
 
-    private static int clients(RawConnection regular) {
+    private static int clients(RawConnection authenticated) {
         return Integer.parseInt(
-                regular.call("INFO", "clients")
+                authenticated
+                        .call("INFO", "clients")
                         .replaceAll("(?s).*connected_clients:(\\d+).*", "$1"));
     }
 }
