@@ -9,6 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 /// Waits for conditions that other threads or processes bring about.
 public final class Await {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long POLL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(40);
     private static final long TIMEOUT_MS = 20_000;
 
     private Await() {}
@@ -24,7 +25,8 @@ public final class Await {
     /// An I/O error counts as "not yet", because a node closes connections when it starts, ends or changes its role. The last
     /// such error is the cause of the failure.
     public static void until(String what, long timeoutMs, Condition condition) {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        long start = System.nanoTime();
+        long deadline = start + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         Exception lastError = null;
         while (true) {
             try {
@@ -39,7 +41,7 @@ public final class Await {
             if (System.nanoTime() - deadline > 0) {
                 throw new AssertionError("not within " + timeoutMs + " ms: " + what, lastError);
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            pause(start);
         }
     }
 
@@ -50,12 +52,19 @@ public final class Await {
 
     /// Fails as soon as `condition` does not hold; returns when it held for `durationMs`.
     public static void holds(String what, long durationMs, Condition condition) throws Exception {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(durationMs);
+        long start = System.nanoTime();
+        long end = start + TimeUnit.MILLISECONDS.toNanos(durationMs);
         do {
             if (!condition.holds()) {
                 throw new AssertionError("did not hold: " + what);
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            pause(start);
         } while (System.nanoTime() - end < 0);
+    }
+
+    /// A long wait polls less often, because each poll takes CPU time from the processes that it waits for.
+    private static void pause(long startNanos) {
+        LockSupport.parkNanos(
+                Math.clamp((System.nanoTime() - startNanos) / 25, POLL_NANOS, POLL_NANOS_MAX));
     }
 }

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketException;
@@ -10,9 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -77,14 +75,6 @@ class EvictionTest {
             for (int i = 0; i < batch.size(); i++) {
                 server.read();
             }
-        }
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).describedAs(what).isLessThan(deadlineNs);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
         }
     }
 
@@ -259,7 +249,7 @@ class EvictionTest {
         servers.awaitSameData(servers.theirs, 0);
         assertThat(info(ours, "evicted_keys")).isZero();
         ours.call("CONFIG", "SET", "replica-ignore-maxmemory", "no");
-        await("replica evicts by itself", () -> ask("evicted_keys") > 0);
+        Await.until("replica evicts by itself", () -> ask("evicted_keys") > 0);
         assertThat(servers.theirs.call("DBSIZE").integer()).isEqualTo(6000);
     }
 
@@ -283,7 +273,7 @@ class EvictionTest {
         fill(ours, "s:", 0, 800, 500);
 
         assertThat(info(ours, "evicted_keys")).isEqualTo(1);
-        await("the rest is freed", () -> ask("lazyfreed_objects") > 0);
+        Await.until("the rest is freed", () -> ask("lazyfreed_objects") > 0);
     }
 
     @Test
@@ -299,10 +289,10 @@ class EvictionTest {
             large.call("CLIENT", "SETNAME", "large");
             kept.sendAll(gets(12));
             small.sendAll(gets(9));
-            await("waiting", () -> ask("mem_clients_normal") > 10 * MEGABYTE);
+            Await.until("waiting", () -> ask("mem_clients_normal") > 10 * MEGABYTE);
             large.sendAll(gets(100));
 
-            await("evicted", () -> !clients().contains("name=large"));
+            Await.until("evicted", () -> !clients().contains("name=large"));
             assertThat(clients()).contains("name=kept").contains("name=small");
             assertThat(info(ours, "evicted_clients")).isEqualTo(1);
             for (int i = 0; i < 9; i++) {
@@ -319,11 +309,11 @@ class EvictionTest {
         try (var slow = servers.another(ours)) {
             slow.sendAll(gets(20));
 
-            await("refused", () -> set().startsWith("OOM"));
+            Await.until("refused", () -> set().startsWith("OOM"));
             for (int i = 0; i < 20; i++) {
                 slow.read();
             }
-            await("accepted", () -> set().equals("OK"));
+            Await.until("accepted", () -> set().equals("OK"));
         }
     }
 
@@ -342,7 +332,7 @@ class EvictionTest {
             ours.call("SET", "k", "x".repeat((int) MEGABYTE));
             ours.call("SET", "k", shorter);
 
-            await(shorter, () -> ask("used_memory") < before + MEGABYTE / 2);
+            Await.until(shorter, () -> ask("used_memory") < before + MEGABYTE / 2);
         }
     }
 
@@ -358,7 +348,7 @@ class EvictionTest {
                 assertThat(e).hasMessageMatching("(?i).*(broken pipe|reset).*");
             }
 
-            await("evicted", () -> ask("evicted_clients") == 1);
+            Await.until("evicted", () -> ask("evicted_clients") == 1);
         }
         assertThat(ours.call("EXISTS", "k").integer()).isZero();
     }

@@ -4,6 +4,7 @@ package dev.dunlin.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dunlin.clusterbus.testkit.Await;
 import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
@@ -16,14 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Expiring fields on replicas. A replica of ours knows their expiry times, redis-server 7.0 does not, and both delete a
 /// field when the primary says so.
 class HashExpiryReplicationTest {
-    private static final long DEADLINE_NS = 30_000_000_000L;
+    private static final long TIMEOUT_MS = 30_000;
 
     @TempDir private Path folder;
 
@@ -36,18 +36,42 @@ class HashExpiryReplicationTest {
                 var replica = new RespConnection(second.port())) {
             fill(primary);
             replica.call("REPLICAOF", "127.0.0.1", "" + first.port());
-            await(() -> replica.call("INFO", "replication").string().contains("status:up"));
+            Await.until(
+                    "the link is up",
+                    TIMEOUT_MS,
+                    () -> replica.call("INFO", "replication").string().contains("status:up"));
             assertThat(times(replica)).isEqualTo(times(primary));
             assertThat(digest(replica)).isEqualTo(digest(primary));
             streamed(primary);
 
-            await(() -> digest(replica).equals(digest(primary)));
-            await(() -> primary.call("HLEN", "brief").integer() == 0);
-            await(() -> replica.call("EXISTS", "brief").integer() == 0);
-            await(() -> primary.call("HLEN", "large").integer() == 1998);
-            await(() -> replica.call("HLEN", "large").integer() == 1998);
-            await(() -> primary.call("HLEN", "streamed").integer() == 1);
-            await(() -> replica.call("HLEN", "streamed").integer() == 1);
+            Await.until(
+                    "both have the same data",
+                    TIMEOUT_MS,
+                    () -> digest(replica).equals(digest(primary)));
+            Await.until(
+                    "brief has expired on the primary",
+                    TIMEOUT_MS,
+                    () -> primary.call("HLEN", "brief").integer() == 0);
+            Await.until(
+                    "brief is gone on the replica",
+                    TIMEOUT_MS,
+                    () -> replica.call("EXISTS", "brief").integer() == 0);
+            Await.until(
+                    "fields of large have expired on the primary",
+                    TIMEOUT_MS,
+                    () -> primary.call("HLEN", "large").integer() == 1998);
+            Await.until(
+                    "they are gone on the replica",
+                    TIMEOUT_MS,
+                    () -> replica.call("HLEN", "large").integer() == 1998);
+            Await.until(
+                    "fields of streamed have expired on the primary",
+                    TIMEOUT_MS,
+                    () -> primary.call("HLEN", "streamed").integer() == 1);
+            Await.until(
+                    "they are gone on the replica",
+                    TIMEOUT_MS,
+                    () -> replica.call("HLEN", "streamed").integer() == 1);
             // Nothing expires any more while the two are asked.
             assertThat(times(replica)).isEqualTo(times(primary));
             assertThat(digest(replica)).isEqualTo(digest(primary));
@@ -73,14 +97,26 @@ class HashExpiryReplicationTest {
             }
             primary.call("CONFIG", "SET", "rdb-format", "common");
             replica.call("REPLICAOF", "127.0.0.1", "" + node.port());
-            await(() -> replica.call("INFO", "replication").string().contains("status:up"));
+            Await.until(
+                    "the link is up",
+                    TIMEOUT_MS,
+                    () -> replica.call("INFO", "replication").string().contains("status:up"));
             assertThat(pairs(replica, "small")).isEqualTo(pairs(primary, "small"));
             assertThat(pairs(replica, "large")).isEqualTo(pairs(primary, "large"));
             streamed(primary);
 
-            await(() -> replica.call("HGET", "streamed", "late").string().equals("2"));
-            await(() -> replica.call("EXISTS", "brief").integer() == 0);
-            await(() -> pairs(replica, "streamed").equals(pairs(primary, "streamed")));
+            Await.until(
+                    "the late write is replicated",
+                    TIMEOUT_MS,
+                    () -> replica.call("HGET", "streamed", "late").string().equals("2"));
+            Await.until(
+                    "brief is gone on the replica",
+                    TIMEOUT_MS,
+                    () -> replica.call("EXISTS", "brief").integer() == 0);
+            Await.until(
+                    "both have the same fields",
+                    TIMEOUT_MS,
+                    () -> pairs(replica, "streamed").equals(pairs(primary, "streamed")));
             assertThat(replica.call("HGETALL", "streamed").elements()).hasSize(2);
         } finally {
             node.close();
@@ -207,17 +243,5 @@ class HashExpiryReplicationTest {
         settings.set(Directives.REPL_DISKLESS_SYNC_DELAY, 0);
         settings.set(Directives.ENABLE_DEBUG_COMMAND, "yes");
         return Node.start(settings, () -> {});
-    }
-
-    private interface Condition {
-        boolean holds() throws IOException;
-    }
-
-    private static void await(Condition condition) throws IOException {
-        long endNs = System.nanoTime() + DEADLINE_NS;
-        while (!condition.holds()) {
-            assertThat(System.nanoTime()).isLessThan(endNs);
-            LockSupport.parkNanos(5_000_000);
-        }
     }
 }

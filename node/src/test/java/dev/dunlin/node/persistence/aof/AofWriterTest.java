@@ -4,6 +4,7 @@ package dev.dunlin.node.persistence.aof;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Await;
 import dev.dunlin.formats.replication.RespText;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -11,8 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,19 +37,13 @@ class AofWriterTest {
         return AofBatch.of(List.of(bytes), offset);
     }
 
-    private static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            LockSupport.parkNanos(100_000);
-        }
-    }
-
     @Test
     void givenAlways_whenAppended_thenItIsOnDisk() throws Exception {
         try (AofWriter writer = start(FsyncPolicy.ALWAYS)) {
             AofBatch batch = batch();
             assertThat(writer.appendNow(batch)).isFalse();
             writer.append(batch);
-            await(() -> writer.progress().syncedOffset() == offset);
+            Await.until("it is on disk", () -> writer.progress().syncedOffset() == offset);
             assertThat(bytesAfterPowerLoss()).isEqualTo(offset);
         }
     }
@@ -63,10 +56,10 @@ class AofWriterTest {
     void givenEverysec_whenTheLoopWritesByItself_thenItIsInTheFileAtOnceAndSoonOnDisk()
             throws Exception {
         try (AofWriter writer = start(FsyncPolicy.EVERYSEC)) {
-            await(() -> writer.appendNow(batch()));
+            Await.until("the batch is taken", () -> writer.appendNow(batch()));
             assertThat(writer.progress().writtenOffset()).isEqualTo(offset);
             assertThat(disk.afterKill().size(HOME.resolve("d/a.1.incr.aof"))).isEqualTo(offset);
-            await(() -> writer.progress().syncedOffset() == offset);
+            Await.until("it is on disk", () -> writer.progress().syncedOffset() == offset);
             assertThat(bytesAfterPowerLoss()).isEqualTo(offset);
         }
     }
@@ -78,15 +71,15 @@ class AofWriterTest {
         try (AofWriter writer = start(policy)) {
             disk.failBetween(0, Long.MAX_VALUE, "No space left on device");
             writer.append(batch());
-            await(() -> writer.progress().failure() != null);
+            Await.until("the write fails", () -> writer.progress().failure() != null);
             assertThat(writer.progress().failure()).isEqualTo("No space left on device");
             var job = new CompletableFuture<String>();
             writer.perform((_, _) -> {}, problem -> job.complete(problem == null ? "" : problem));
             assertThat(job.join()).isEqualTo("No space left on device");
             writer.append(batch());
             disk.failBetween(0, 0, "");
-            await(() -> writer.progress().failure() == null);
-            await(() -> writer.progress().writtenOffset() == offset);
+            Await.until("the writer recovers", () -> writer.progress().failure() == null);
+            Await.until("it is written", () -> writer.progress().writtenOffset() == offset);
             assertThat(writer.progress().suspect()).isFalse();
         }
         assertThat(bytesAfterPowerLoss()).isEqualTo(offset);
