@@ -42,6 +42,12 @@ public final class NodeProgram {
 
     private static final int RECORDING_SECONDS_MAX = 180;
 
+    /// Enough to load every class of the recording. Nodes of tests have no optimising compiler that could use its profiles.
+    private static final int RECORDING_ROUNDS = 60;
+
+    /// The folder of the packed classes and their cache. Finding it reads the times of all classes, so it is done once.
+    private static @Nullable Path preparedFolder;
+
     private NodeProgram() {}
 
     /// {@return the command, to which the node's own arguments are added}
@@ -52,10 +58,7 @@ public final class NodeProgram {
                                 Stream.of(TARGET.resolve("classes")),
                                 Stream.of(libraries.split(File.pathSeparator, -1)).map(Path::of))
                         .toList();
-        Path prepared =
-                Files.createDirectories(
-                        TARGET.resolve("test-node")
-                                .resolve(Long.toHexString(fingerprint(entries))));
+        Path prepared = preparedFolder(entries);
         Path cache = prepared.resolve("classes.aot");
         prepare(entries, prepared, cache);
         boolean ready = Files.exists(prepared.resolve("done"));
@@ -67,6 +70,14 @@ public final class NodeProgram {
         }
         command.addAll(List.of("-cp", join(ready ? packed(entries, prepared) : entries), MAIN));
         return command;
+    }
+
+    private static synchronized Path preparedFolder(List<Path> entries) throws IOException {
+        if (preparedFolder == null) {
+            preparedFolder =
+                    TARGET.resolve("test-node").resolve(Long.toHexString(fingerprint(entries)));
+        }
+        return Files.createDirectories(preparedFolder);
     }
 
     private static String java() {
@@ -148,6 +159,7 @@ public final class NodeProgram {
     private static void record(List<Path> jars, Path prepared, Path cache) throws IOException {
         List<String> command = new ArrayList<>(List.of(java()));
         command.addAll(FLAGS);
+        command.add("-Ddunlin.recordingRounds=" + RECORDING_ROUNDS);
         command.addAll(
                 List.of("-XX:AOTCacheOutput=" + cache, "-cp", join(jars), MAIN, "--warm-up"));
         Process process =

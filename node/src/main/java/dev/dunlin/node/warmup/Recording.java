@@ -10,9 +10,10 @@ import java.util.List;
 /// Thread: the caller's.
 public final class Recording {
     /// Enough for the methods of the hot path to show their usual behaviour, but few enough to take only some seconds.
-    private static final int ROUNDS = 3000;
+    /// Tests need only the classes, and ask for fewer.
+    private static final int ROUNDS = Integer.getInteger("dunlin.recordingRounds", 3000);
 
-    private static final int CLUSTER_ROUNDS = 1000;
+    private static final int CLUSTER_ROUNDS = ROUNDS / 3;
     private static final int MOVES = 100;
     private static final int SLOTS_PER_MOVE = 20;
 

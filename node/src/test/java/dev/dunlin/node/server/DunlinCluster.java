@@ -36,6 +36,7 @@ final class DunlinCluster implements AutoCloseable {
     private void form() throws Exception {
         TestNodes.await(
                 "all answer", FORM_SECONDS, () -> nodes.stream().allMatch(ServerProcess::answers));
+        nodes.forEach(ServerProcess::speedUpGossip);
         MixedCluster.redisCli(
                 Stream.of(
                                 Stream.of("--cluster", "create"),
@@ -44,6 +45,7 @@ final class DunlinCluster implements AutoCloseable {
                         .flatMap(words -> words)
                         .toArray(String[]::new));
         TestNodes.await("all agree and replicas follow", FORM_SECONDS, this::isWhole);
+        nodes.forEach(ServerProcess::restoreNodeTimeout);
     }
 
     private boolean isWhole() {

@@ -53,6 +53,7 @@ final class MixedCluster implements AutoCloseable {
                 "all answer",
                 FORM_SECONDS,
                 () -> nodes().stream().allMatch(ServerProcess::answers));
+        nodes().forEach(ServerProcess::speedUpGossip);
         List<ServerProcess> primaries = List.of(dunlins.get(0), dunlins.get(1), redises.get(2));
         List<ServerProcess> replicas = List.of(redises.get(0), redises.get(1), dunlins.get(2));
         String[] addresses = primaries.stream().map(ServerProcess::address).toArray(String[]::new);
@@ -69,6 +70,7 @@ final class MixedCluster implements AutoCloseable {
                     primaries.get(i).id());
         }
         awaitWhole();
+        nodes().forEach(ServerProcess::restoreNodeTimeout);
     }
 
     private static String[] concat(String[] first, String[] middle, String last) {

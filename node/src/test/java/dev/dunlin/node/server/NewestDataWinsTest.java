@@ -37,6 +37,8 @@ class NewestDataWinsTest {
     /// Forms the shard. The primary's dump has the old keys; it has since deleted them and written the new ones.
     private static void form(ServerProcess primary, ServerProcess replica) {
         TestNodes.await("both answer", 60, () -> primary.answers() && replica.answers());
+        primary.speedUpGossip();
+        replica.speedUpGossip();
         primary.ask("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
         replica.ask("CLUSTER", "MEET", "127.0.0.1", Integer.toString(primary.port()));
         TestNodes.await(
@@ -50,6 +52,8 @@ class NewestDataWinsTest {
                         serves(primary)
                                 && replica.info("master_link_status").equals("up")
                                 && primary.ask("CLUSTER", "NODES").contains("slave"));
+        primary.restoreNodeTimeout();
+        replica.restoreNodeTimeout();
         try (var client = new RawConnection(primary.port())) {
             for (int i = 0; i < KEYS; i++) {
                 client.call("SET", "old" + i, "v");
@@ -193,7 +197,7 @@ class NewestDataWinsTest {
 
     private static void setNodeTimeout(int ms, ServerProcess... nodes) {
         for (ServerProcess node : nodes) {
-            node.ask("CONFIG", "SET", "cluster-node-timeout", Integer.toString(ms));
+            node.setNodeTimeout(ms);
         }
     }
 

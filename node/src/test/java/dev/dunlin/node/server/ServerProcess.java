@@ -28,6 +28,8 @@ public final class ServerProcess implements AutoCloseable {
 
     static final Path REDIS_SERVER = Path.of("/usr/bin/redis-server");
 
+    private static final int FORMING_NODE_TIMEOUT_MS = 4000;
+
     private final Kind kind;
     private final Path home;
     private final int port;
@@ -188,6 +190,23 @@ public final class ServerProcess implements AutoCloseable {
 
     boolean isPrimary() {
         return info("role").equals("master");
+    }
+
+    /// Shortens the node timeout while a cluster forms, because news takes up to half of it to spread.
+    void speedUpGossip() {
+        setNodeTimeout(Math.min(nodeTimeoutMs, FORMING_NODE_TIMEOUT_MS));
+    }
+
+    /// Returns to the node timeout that it was started with.
+    void restoreNodeTimeout() {
+        setNodeTimeout(nodeTimeoutMs);
+    }
+
+    void setNodeTimeout(int ms) {
+        String reply = ask("CONFIG", "SET", "cluster-node-timeout", Integer.toString(ms));
+        if (!reply.equals("+OK")) {
+            throw new AssertionError(this + " refuses the node timeout: " + reply);
+        }
     }
 
     /// Suspends the process, or resumes it.

@@ -129,9 +129,9 @@ public final class TestNodes {
         return nodes;
     }
 
-    /// Sends MEET again if one was lost on a busy machine.
+    /// Introduces each node to each other one, because gossip would take up to half a node timeout. Sends MEET again if one was lost
+    /// on a busy machine.
     static void meet(List<Node> nodes) {
-        String port = Integer.toString(nodes.getFirst().port());
         long[] lastNs = {0};
         await(
                 "all nodes know each other",
@@ -139,20 +139,31 @@ public final class TestNodes {
                 () -> {
                     if (System.nanoTime() - lastNs[0] > 3_000_000_000L) {
                         lastNs[0] = System.nanoTime();
-                        nodes.stream()
-                                .skip(1)
-                                .filter(node -> known(node) < nodes.size())
-                                .forEach(node -> ask(node, "CLUSTER", "MEET", "127.0.0.1", port));
+                        for (int i = 1; i < nodes.size(); i++) {
+                            for (Node earlier : nodes.subList(0, i)) {
+                                introduce(nodes.get(i), earlier);
+                            }
+                        }
                     }
-                    return nodes.stream().allMatch(node -> known(node) == nodes.size());
+                    return nodes.stream().allMatch(node -> knowsExactly(node, nodes.size()));
                 });
     }
 
-    private static long known(Node node) {
-        return ask(node, "CLUSTER", "NODES")
-                .lines()
-                .filter(line -> !line.contains("handshake"))
-                .count();
+    private static void introduce(Node one, Node other) {
+        if (!lists(one, other)) {
+            ask(one, "CLUSTER", "MEET", "127.0.0.1", Integer.toString(other.port()));
+        } else if (!lists(other, one)) {
+            ask(other, "CLUSTER", "MEET", "127.0.0.1", Integer.toString(one.port()));
+        }
+    }
+
+    private static boolean lists(Node node, Node other) {
+        return ask(node, "CLUSTER", "NODES").contains(":" + other.port() + "@");
+    }
+
+    private static boolean knowsExactly(Node node, int count) {
+        String list = ask(node, "CLUSTER", "NODES");
+        return !list.contains("handshake") && list.lines().count() == count;
     }
 
     public static boolean isOk(Node node) {
