@@ -251,20 +251,24 @@ public final class SideBySide implements Callable<Integer> {
 
     private final List<String> arguments;
     private final PrintWriter out;
+    private final Effort quickEffort;
 
-    private SideBySide(List<String> arguments, PrintWriter out) {
+    private SideBySide(List<String> arguments, PrintWriter out, Effort quickEffort) {
         this.arguments = arguments;
         this.out = out;
+        this.quickEffort = quickEffort;
     }
 
     /// Runs and ends the process with the exit code.
     public static void main(String[] args) {
-        System.exit(run(List.of(args), new PrintWriter(System.out, true, UTF_8)));
+        System.exit(run(List.of(args), new PrintWriter(System.out, true, UTF_8), Effort.quick()));
     }
 
     /// {@return the exit code of a run with these arguments}
-    static int run(List<String> args, PrintWriter out) {
-        var line = new CommandLine(new SideBySide(args, out));
+    ///
+    /// @param quickEffort what `--quick` stands for
+    static int run(List<String> args, PrintWriter out, Effort quickEffort) {
+        var line = new CommandLine(new SideBySide(args, out, quickEffort));
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setOut(out);
         line.setErr(out);
@@ -426,7 +430,7 @@ public final class SideBySide implements Callable<Integer> {
     }
 
     private Effort effort() {
-        Effort base = quick ? Effort.quick() : Effort.full();
+        Effort base = quick ? quickEffort : Effort.full();
         int wanted = rounds == null ? base.rounds() : rounds;
         if (wanted < 1 || wanted > 1000) {
             throw new IllegalArgumentException("rounds must be 1 to 1000, not " + wanted);

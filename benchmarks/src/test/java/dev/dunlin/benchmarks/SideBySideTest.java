@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.benchmarks.run.DataSet;
+import dev.dunlin.benchmarks.run.Effort;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SideBySideTest {
     private static final Path REDIS = Path.of("/usr/bin/redis-server");
+
+    /// Hardly any warm-up, because these tests check the tables and not the figures. For the same reason they pass `--tolerate 1000`,
+    /// so that no round is repeated when the machine is busy.
+    private static final Effort QUICK = withWarmUp(Effort.quick(), Duration.ofMillis(100));
 
     @TempDir private Path results;
 
@@ -49,7 +55,7 @@ class SideBySideTest {
     @Test
     void givenTls_whenBatchesTakeManyRecords_thenEveryReplyIsRead() {
         String options =
-                "--tls --quick --pin none --wait 0 --tolerate 100 --rounds 1 --keys 100 -t get -P 16 -c 2 -d 20000";
+                "--tls --quick --pin none --wait 0 --tolerate 1000 --rounds 1 --keys 100 -t get -P 16 -c 2 -d 20000";
         Run run =
                 run(
                         Stream.concat(
@@ -78,6 +84,8 @@ class SideBySideTest {
                         "0",
                         "--rounds",
                         "1",
+                        "--tolerate",
+                        "1000",
                         "--test",
                         "start,start_member",
                         "--beside",
@@ -126,6 +134,8 @@ class SideBySideTest {
                         "1000",
                         "--load-keys",
                         "20000",
+                        "--tolerate",
+                        "1000",
                         "--test",
                         "hset,evalsha_jobs,publish_100,memory,stall,eviction",
                         "--pipeline",
@@ -218,11 +228,22 @@ class SideBySideTest {
                 - DataSet.valueOf(memory.get("data").asText()).payloadBytes();
     }
 
+    private static Effort withWarmUp(Effort effort, Duration warmUp) {
+        return new Effort(
+                effort.rounds(),
+                effort.measured(),
+                warmUp,
+                effort.keys(),
+                effort.loadKeys(),
+                effort.quietWaitMax(),
+                effort.othersShareMax());
+    }
+
     private record Run(int exitCode, String output) {}
 
     private static Run run(String... args) {
         var text = new StringWriter();
-        int exitCode = SideBySide.run(List.of(args), new PrintWriter(text, true));
+        int exitCode = SideBySide.run(List.of(args), new PrintWriter(text, true), QUICK);
         return new Run(exitCode, text.toString());
     }
 }
