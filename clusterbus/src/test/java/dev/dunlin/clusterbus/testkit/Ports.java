@@ -10,14 +10,19 @@ import java.util.List;
 /// Ports for the servers that tests start. Each was free a moment ago, and is not given out again soon.
 ///
 /// They are below the range that the kernel uses for outgoing connections, and test processes that run at the same time
-/// (`test.fork` 1, 2) have separate ranges. So nobody else takes a port between the check and the bind.
+/// have separate ranges. So nobody else takes a port between the check and the bind. Each Maven process numbers its test processes
+/// from 1 (`test.fork`), so a second one that runs at the same time sets `test.fork.offset`.
+///
+/// All ranges end at 18000. The chaos suite's `ProcessTarget` takes the ports above.
 public final class Ports {
     /// Distance from a client port to its bus port, as in Redis.
     private static final int BUS_OFFSET = 10_000;
 
-    private static final int PER_FORK = 5_000;
-    private static final int FIRST =
-            10_001 + (Integer.getInteger("test.fork", 1) - 1) % 2 * PER_FORK;
+    private static final int RANGES = 5;
+    private static final int PER_FORK = 1_600;
+    private static final int FORK =
+            Integer.getInteger("test.fork.offset", 0) + Integer.getInteger("test.fork", 1);
+    private static final int FIRST = 10_001 + (FORK - 1) % RANGES * PER_FORK;
 
     /// Where to look next. Each process begins at another place, to avoid ports that the last one left in TIME_WAIT.
     private static int next = (int) (ProcessHandle.current().pid() * 101 % PER_FORK);

@@ -16,7 +16,10 @@ final class ProcessTarget extends LocalTarget {
     private static final int BUS_OFFSET = 10_000;
 
     /// Both ports are below the range that the kernel assigns to clients, so a node gets them again after a restart.
-    private static final int PORT_MIN = 12_000;
+    /// The tests of other modules, which may run at the same time, take the ports up to 18000.
+    private static final int PORT_MIN = 18_001;
+
+    private static final int PORT_MAX = 20_000;
 
     private final Set<Integer> ports = ConcurrentHashMap.newKeySet();
 
@@ -29,7 +32,7 @@ final class ProcessTarget extends LocalTarget {
     @Override
     InetSocketAddress allocateAddress(String name) {
         return new SplittableRandom()
-                .ints(200, PORT_MIN, PORT_MIN + BUS_OFFSET)
+                .ints(200, PORT_MIN, PORT_MAX + 1)
                 .filter(port -> ports.add(port) && isFree(port) && isFree(port + BUS_OFFSET))
                 .mapToObj(port -> new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port))
                 .findFirst()
