@@ -65,6 +65,9 @@
 
     <!-- Classes of tests that run at a time, each in a process of its own that has `test.fork` 1, 2. -->
     <test.forks>1</test.forks>
+
+    <!-- Tests that repeat another one in a further variant; -Dtest.long runs them too. See Repetition in clusterbus's testkit. -->
+    <test.excludedGroups>repetition</test.excludedGroups>
   </properties>
 
   <dependencyManagement>
@@ -349,6 +352,7 @@
         <configuration>
           <argLine>${test.jvm.options} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <excludedGroups>${test.excludedGroups}</excludedGroups>
           <forkCount>${test.forks}</forkCount>
           <systemPropertyVariables>
             <test.fork>${surefire.forkNumber}</test.fork>
@@ -444,6 +448,18 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- bin/dev verify with all repetition. -->
+    <profile>
+      <id>long</id>
+      <activation>
+        <property>
+          <name>test.long</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excludedGroups/>
+      </properties>
     </profile>
     <!-- For `mvn deploy`; see bin/lib/maven-artifacts. -->
     <profile>

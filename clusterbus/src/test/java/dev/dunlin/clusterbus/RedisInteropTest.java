@@ -16,6 +16,7 @@ import dev.dunlin.clusterbus.store.NodesConf;
 import dev.dunlin.clusterbus.testkit.Await;
 import dev.dunlin.clusterbus.testkit.BusNode;
 import dev.dunlin.clusterbus.testkit.RedisServer;
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.clusterbus.wire.DecodeFailure;
 import dev.dunlin.clusterbus.wire.PublishBody;
 import java.io.IOException;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RedisInteropTest {
     private static final long NODE_TIMEOUT_MS = 1500;
     private static final long TIMEOUT_MS = 30_000;
-    private static final long STABLE_MS = Long.getLong("interop.stableMs", 15_000);
+    private static final long STABLE_MS = Repetition.of("interop.stableMs", 5_000, 15_000);
 
     @TempDir Path directory;
     private final List<RedisServer> servers = new ArrayList<>();

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// The contract with redis-server as nodes: the reference that defines what the protocol means.
 class RedisServerClusterTest extends LocalClusterContract {
@@ -13,5 +16,29 @@ class RedisServerClusterTest extends LocalClusterContract {
     @Override
     boolean nodesCloseSlotsTheyLost() {
         return false;
+    }
+
+    // These are about starting and stopping processes. The usual run has them with Dunlin.
+
+    @Test
+    @Tag(Repetition.TAG)
+    @Override
+    void givenAPrimaryIsKilled_whenUpRunsAgain_thenItIsBackAsAReplica() throws Exception {
+        super.givenAPrimaryIsKilled_whenUpRunsAgain_thenItIsBackAsAReplica();
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
+    @Override
+    void givenAClusterThatWasStopped_whenStartedAgain_thenItsTopologyIsTheSame() throws Exception {
+        super.givenAClusterThatWasStopped_whenStartedAgain_thenItsTopologyIsTheSame();
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
+    @Override
+    void givenNobodyToAnswer_whenAnEmptyNodeIsAdded_thenItJoinsBecauseThatCostsNothing()
+            throws Exception {
+        super.givenNobodyToAnswer_whenAnEmptyNodeIsAdded_thenItJoinsBecauseThatCostsNothing();
     }
 }

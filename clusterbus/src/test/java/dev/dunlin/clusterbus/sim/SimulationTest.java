@@ -9,6 +9,7 @@ import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotRange;
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.clusterbus.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /// Whole clusters under faults. `-Dsim.seeds=N` runs more seeds, `-Dseed=N` repeats one, `-Dsim.verbose=true` prints its trace.
 class SimulationTest {
-    private static final int SEEDS = Integer.getInteger("sim.seeds", 200);
+    private static final int SEEDS = Repetition.of("sim.seeds", 60, 200);
     private static final long NODE_TIMEOUT_MS = 1000;
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import java.io.IOException;
@@ -34,6 +35,9 @@ class WorkflowFaultTest {
 
     /// Slots of the second primary of which the first has loaded old keys.
     static final SlotSet OLD = SlotSet.of(new SlotRange(5462, 5464));
+
+    /// The usual run has a fault at every fourth call, and each kind of fault begins at another call. The long run has all.
+    private static final int STRIDE = Repetition.of(4, 1);
 
     @TempDir Path temp;
 
@@ -174,16 +178,24 @@ class WorkflowFaultTest {
     })
     void givenAFaultAtTheNthCall_whenResumed_thenItEndsAsIfNothingHadHappened(
             Scenario scenario, Fault fault) throws Exception {
-        int n = 1;
-        boolean reached = true;
-        while (reached) {
+        int lastFault = 0;
+        for (int n = firstCall(fault); ; n += STRIDE) {
             var cluster = scenario.cluster();
             Path directory = temp.resolve(scenario + "-" + fault + "-" + n);
-            reached = runWithFault(scenario, cluster, directory, fault, n);
+            boolean reached = runWithFault(scenario, cluster, directory, fault, n);
             assertThat(cluster.verify()).as("%s %s at call %d", scenario, fault, n).isEmpty();
-            n++;
+            if (!reached) {
+                break;
+            }
+            lastFault = n;
         }
-        assertThat(n).as("calls that had a fault").isGreaterThan(20);
+        assertThat(lastFault + STRIDE)
+                .as("the call after the last fault")
+                .isGreaterThanOrEqualTo(20);
+    }
+
+    private static int firstCall(Fault fault) {
+        return 1 + fault.ordinal() % STRIDE;
     }
 
     /// {@return whether the workflow made at least `n` calls, so that the fault happened}

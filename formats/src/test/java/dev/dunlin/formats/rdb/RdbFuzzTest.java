@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.sun.management.ThreadMXBean;
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.formats.testkit.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -38,7 +39,7 @@ class RdbFuzzTest {
         }
         int[] refused = {0};
         Seeds.forEach(
-                30_000,
+                Repetition.of(6_000, 30_000),
                 random -> {
                     byte[] file = Mutations.mutate(files.get(random.nextInt(files.size())), random);
                     // Without a checksum, which would catch every change before the parser does.
@@ -72,7 +73,7 @@ class RdbFuzzTest {
                         .toList();
         int[] accepted = {0};
         Seeds.forEach(
-                50_000,
+                Repetition.of(10_000, 50_000),
                 random -> {
                     byte[] payload =
                             Mutations.sealed(
@@ -102,7 +103,7 @@ class RdbFuzzTest {
     void givenNoise_whenReadAsAFile_thenItIsRefused() {
         byte[] head = RdbText.bytes("REDIS0010");
         Seeds.forEach(
-                20_000,
+                Repetition.of(4_000, 20_000),
                 random -> {
                     byte[] file = new byte[head.length + random.nextInt(200)];
                     random.nextBytes(file);

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// the other's replica, must hold the same data in the end.
 @Tag("long-run")
 class AllTypesReplicationTest {
-    private static final int COMMANDS = Integer.getInteger("replication.commands", 8000);
+    private static final int COMMANDS = Repetition.of("replication.commands", 3000, 8000);
     private static final long SEED = Seeds.LONG_RUN;
 
     /// Without places, because stored distances differ in the last digit, as `KnownDifferences` says,

@@ -4,6 +4,7 @@ package dev.dunlin.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Compares with a real server how many changes each command counts as, which decides when a save point is due.
 @Tag("long-run")
 class ChangesTest {
-    private static final int COMMANDS = Integer.getInteger("differential.commands", 3000);
+    private static final int COMMANDS = Repetition.of("differential.commands", 1000, 3000);
     private static final long SEED = Seeds.LONG_RUN;
     private static final Pattern CHANGES = Pattern.compile("rdb_changes_since_last_save:(\\d+)");
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// runs one family only.
 @Tag("long-run")
 class DifferentialTest {
-    private static final int COMMANDS = Integer.getInteger("differential.commands", 25_000);
+    private static final int COMMANDS = Repetition.of("differential.commands", 6_000, 25_000);
     private static final int ROUND = 25_000;
 
     /// Scripts send only a part of them: what they add is the conversion of replies.

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// allocator that detects damage and leaks, while the limit of the small encoding changes. A second node that runs the log of
 /// the first must have the same data.
 class HashExpiryModelTest {
-    private static final int COMMANDS = Integer.getInteger("model.operations", 6_000);
+    private static final int COMMANDS = Repetition.of("model.operations", 2_000, 6_000);
 
     /// @param untilMs when it expires, or 0
     private record Field(String value, long untilMs) {}

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Random commands compared with a model of plain maps, on the allocator that detects damage and leaks.
 class KeyspaceModelTest {
-    private static final int COMMANDS = Integer.getInteger("model.operations", 30_000);
+    private static final int COMMANDS = Repetition.of("model.operations", 8_000, 30_000);
 
     private final Map<String, Object> model = new HashMap<>();
     private final Map<String, Long> expiry = new HashMap<>();

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long-run")
 class ListReplicationTest {
     private static final long SEED = Seeds.LONG_RUN;
-    private static final int COMMANDS = 3000;
+    private static final int COMMANDS = Repetition.of(1000, 3000);
     private static final int LONG_LIST = 30_000;
 
     @TempDir Path folder;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.formats.rdb.Mutations;
 import dev.dunlin.node.testkit.Seeds;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Most of them have a correct checksum, so that they reach the parser. `-Drestore.mutations=N` runs more,
 /// and `-Dseed=N` repeats one run.
 class RestoreFuzzTest {
-    private static final int MUTATIONS = Integer.getInteger("restore.mutations", 6_000);
+    private static final int MUTATIONS = Repetition.of("restore.mutations", 2_000, 6_000);
 
     /// After so many mutations the keyspace is closed, which checks for leaks, and a new one is created.
     private static final int MUTATIONS_PER_KEYSPACE = 500;

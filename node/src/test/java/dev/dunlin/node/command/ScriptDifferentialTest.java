@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.testkit.Seeds;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// of errors and the lines that they name.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ScriptDifferentialTest {
-    private static final int PROGRAMS = Integer.getInteger("scripts", 3000);
+    private static final int PROGRAMS = Repetition.of("scripts", 1000, 3000);
     private static final int PROGRAMS_AT_ONCE = 50;
 
     /// Writes everything that a program returns as one text. The program begins in line 2.

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Random set commands compared with a model of plain sets, on the allocator that detects damage and leaks. The limits of the
 /// small encodings change in the meantime.
 class SetModelTest {
-    private static final int COMMANDS = Integer.getInteger("model.operations", 5_000);
+    private static final int COMMANDS = Repetition.of("model.operations", 1_500, 5_000);
 
     private final Map<String, Set<String>> model = new HashMap<>();
 

@@ -3,13 +3,14 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Await;
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,9 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// must have the same sets in the end.
 @Tag("long-run")
 class SetReplicationTest {
-    private static final int COMMANDS = 6000;
+    private static final int COMMANDS = Repetition.of(2000, 6000);
     private static final long SEED = Seeds.LONG_RUN;
-    private static final long DEADLINE_NS = 30_000_000_000L;
+    private static final long TIMEOUT_MS = 30_000;
 
     @TempDir private Path folder;
 
@@ -45,9 +46,15 @@ class SetReplicationTest {
         change(primary, random);
         both.replicate(primary);
         change(primary, random);
-        await(() -> replica.call("INFO", "replication").string().contains("status:up"));
+        Await.until(
+                "the link is up",
+                TIMEOUT_MS,
+                () -> replica.call("INFO", "replication").string().contains("status:up"));
         change(primary, random);
-        await(() -> offset(primary, "master_repl").equals(offset(replica, "slave_repl")));
+        Await.until(
+                "the replica has caught up",
+                TIMEOUT_MS,
+                () -> offset(primary, "master_repl").equals(offset(replica, "slave_repl")));
         assertThat(replica.call("DEBUG", "DIGEST"))
                 .as("-Dseed=%d", SEED)
                 .hasToString(primary.call("DEBUG", "DIGEST").toString());
@@ -87,17 +94,5 @@ class SetReplicationTest {
                 .findFirst()
                 .map(line -> line.substring(line.indexOf(':')))
                 .orElse("");
-    }
-
-    private interface Condition {
-        boolean holds() throws IOException;
-    }
-
-    private static void await(Condition condition) throws IOException {
-        long endNs = System.nanoTime() + DEADLINE_NS;
-        while (!condition.holds()) {
-            assertThat(System.nanoTime()).isLessThan(endNs);
-            LockSupport.parkNanos(5_000_000);
-        }
     }
 }

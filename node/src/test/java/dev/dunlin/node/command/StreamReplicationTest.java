@@ -4,6 +4,7 @@ package dev.dunlin.node.command;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.RdbFormatException;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long-run")
 class StreamReplicationTest {
     private static final long SEED = Seeds.LONG_RUN;
-    private static final int COMMANDS = 3000;
+    private static final int COMMANDS = Repetition.of(1000, 3000);
     private static final int LONG_STREAM = 30_000;
     private static final List<String> KEYS = List.of("s0", "s1", "s2", "long", "future", "counted");
 

@@ -4,6 +4,7 @@ package dev.dunlin.node.offheap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.formats.memory.Memory;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class HashIndexTest {
     /// Operations of each model run; `-Dmodel.operations=50000000` is the long form.
-    private static final int OPERATIONS = Integer.getInteger("model.operations", 200_000);
+    private static final int OPERATIONS = Repetition.of("model.operations", 60_000, 200_000);
 
     private DebugAllocator allocator;
     private HashIndex index;

@@ -4,6 +4,7 @@ package dev.dunlin.node.offheap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.offheap.OrderedTree.Tie;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class OrderedTreeTest {
     /// Operations of each model run; `-Dmodel.operations=5000000` is the long form.
-    private static final int OPERATIONS = Integer.getInteger("model.operations", 200_000);
+    private static final int OPERATIONS = Repetition.of("model.operations", 50_000, 200_000);
 
     private static final Comparator<Item> ORDER =
             Comparator.<Item, Long>comparing(Item::high, Long::compareUnsigned)

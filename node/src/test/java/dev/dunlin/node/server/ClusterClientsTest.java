@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.clusterbus.testkit.Repetition;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Unmodified cluster clients with their normal settings use one cluster of Dunlins, all at the same time. They write to all
-/// slots, follow MOVED when a primary hands over, and continue after another primary is killed with kill -9. Errors are allowed
+/// shards, follow MOVED when a primary hands over, and continue after another primary is killed with kill -9. Errors are allowed
 /// only until the takeover. No acknowledged write may be lost: a command is written to the replica's socket before its reply is
 /// written to the client's, and the kernel delivers both even after the process is gone.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -35,6 +35,9 @@ class ClusterClientsTest {
 
     /// redis-py is several times slower than the others, so it gets every eighth slot.
     private static final int PYTHON_STRIDE = 8;
+
+    /// In the usual run, the other clients get every eighth slot too. In the long run, they get all.
+    private static final int STRIDE = Repetition.of(PYTHON_STRIDE, 1);
 
     @TempDir private static Path dir;
 
@@ -73,7 +76,7 @@ class ClusterClientsTest {
 
     private void startClients(DunlinCluster cluster) throws Exception {
         int port = cluster.nodes().getFirst().port();
-        List<String> keys = keyOfEachSlot();
+        List<String> keys = keyOfEveryNthSlot(STRIDE);
         Path keysFile = Files.write(dir.resolve("keys"), keys);
         stories.add(
                 FailoverStory.start(
@@ -93,10 +96,7 @@ class ClusterClientsTest {
                             keysFile));
         }
         if (ScriptClient.hasModule(PYTHON, "redis.cluster")) {
-            List<String> some =
-                    IntStream.range(0, keys.size() / PYTHON_STRIDE)
-                            .mapToObj(i -> keys.get(i * PYTHON_STRIDE))
-                            .toList();
+            List<String> some = keyOfEveryNthSlot(PYTHON_STRIDE);
             Path someFile = Files.write(dir.resolve("some-keys"), some);
             String script = ScriptClient.source("redis-py", "story.py").toString();
             stories.add(script("redis-py", () -> List.of(PYTHON, script), port, someFile));
@@ -119,9 +119,9 @@ class ClusterClientsTest {
         return ScriptClient.isInstalled("node") && ScriptClient.isInstalled("npm");
     }
 
-    /// {@return a key for each slot, ordered by slot, so that redis-cli is seldom redirected: it
+    /// {@return a key for every n-th slot, ordered by slot, so that redis-cli is seldom redirected: it
     /// opens a new connection each time}
-    private static List<String> keyOfEachSlot() {
+    private static List<String> keyOfEveryNthSlot(int stride) {
         var keys = new String[Slot.COUNT];
         int missing = keys.length;
         for (int i = 0; missing > 0; i++) {
@@ -132,7 +132,7 @@ class ClusterClientsTest {
                 missing--;
             }
         }
-        return Arrays.asList(keys);
+        return IntStream.range(0, keys.length / stride).mapToObj(i -> keys[i * stride]).toList();
     }
 
     @AfterAll

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MixedClusterTest {
     private static final int NODE_TIMEOUT_MS = 3000;
-    private static final int STABLE_SECONDS = Integer.getInteger("mixed.stableSeconds", 10);
+    private static final int STABLE_SECONDS = Repetition.of("mixed.stableSeconds", 5, 10);
     private static final int TAKEOVER_SECONDS = 30;
 
     @TempDir private static Path dir;

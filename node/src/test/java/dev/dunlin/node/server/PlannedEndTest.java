@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.server.ServerProcess.Kind;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ class PlannedEndTest {
         "--auto-failover-on-shutdown", "yes", "--save", "3600 1"
     };
 
-    /// Shared, because with such a timeout it takes long to form. Each test leaves it whole.
+    /// Shared, because it takes long to form. Each test leaves it whole.
     private DunlinCluster cluster;
 
     @BeforeAll
@@ -84,7 +85,7 @@ class PlannedEndTest {
     void givenAWriter_whenAPrimaryIsToldToEnd_thenItsReplicaTakesOverAndNothingIsLost()
             throws Exception {
         try (var load = new ClusterLoad(cluster.nodes())) {
-            for (ServerProcess primary : cluster.primaries()) {
+            for (ServerProcess primary : cluster.primaries().subList(0, Repetition.of(1, 3))) {
                 ServerProcess replica = cluster.replicaOf(primary);
                 int full = number(replica, "sync_full");
                 int partial = number(replica, "sync_partial_ok");

@@ -4,6 +4,7 @@ package dev.dunlin.node.persistence.aof;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.formats.aof.AofFormatException;
 import dev.dunlin.formats.aof.AofManifest.AofFile;
 import dev.dunlin.formats.aof.AofReader;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /// says which number is the last that it replaces. What is loaded must always be the beginning of the log, and contain
 /// everything that was promised.
 class AofPowerLossTest {
-    private static final int RUNS = Integer.getInteger("aof.power.runs", 400);
+    private static final int RUNS = Repetition.of("aof.power.runs", 100, 400);
     private static final Path HOME = Path.of("/sim");
     private static final int STEPS = 60;
     private static final List<FsyncPolicy> POLICIES = List.of(FsyncPolicy.values());

@@ -4,6 +4,7 @@ package dev.dunlin.node.persistence.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.persistence.rdb.RealRedis;
 import dev.dunlin.node.testkit.Seeds;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Snapshots in slices while everything changes, with an allocator that detects damage and leaks.
 class KeyspaceSnapshotTest {
-    private static final int SEEDS = Integer.getInteger("snapshot.seeds", 25);
+    private static final int SEEDS = Repetition.of("snapshot.seeds", 6, 25);
 
     /// Number of keys per tag. There are so few that the large ones are hit often.
     private static final int KEYS = 3;

@@ -3,6 +3,7 @@ package dev.dunlin.node.persistence.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.formats.rdb.LoadBatch;
 import dev.dunlin.formats.rdb.LoadBatches;
 import dev.dunlin.formats.rdb.RdbFiles;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /// Loads damaged files into a keyspace whose memory is checked. A file that is refused must leave nothing in memory, and one that
 /// is accepted must be valid enough to be saved again.
 class LoadFuzzTest {
-    private static final int MUTATIONS = Integer.getInteger("rdb.mutations", 3000);
+    private static final int MUTATIONS = Repetition.of("rdb.mutations", 1000, 3000);
     private static final RdbLimits LIMITS = new RdbLimits(1 << 20, 16, true);
 
     /// How much memory a file may take at most. Tables get their size from a hint, which the size of the file limits.

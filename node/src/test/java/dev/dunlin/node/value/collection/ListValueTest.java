@@ -4,6 +4,7 @@ package dev.dunlin.node.value.collection;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.keyspace.Database;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Lists compared with `ArrayList`, on the allocator that detects damage and leaks.
 class ListValueTest {
-    private static final int OPERATIONS = Integer.getInteger("model.operations", 4000);
+    private static final int OPERATIONS = Repetition.of("model.operations", 1500, 4000);
     private static final int TEXT_BYTES_MAX = 70_000;
     private static final int KEY_HASH = 99;
 
