@@ -11,6 +11,11 @@
   <name>Dunlin chaos-tests</name>
   <description>Workloads, faults, checkers and reports against real clusters.</description>
 
+  <properties>
+    <!-- These tests would not win back the CPU time of the optimising compiler. -->
+    <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1</test.jvm.options>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.dunlin</groupId>
@@ -56,6 +61,10 @@
           <systemPropertyVariables>
             <dunlin.node>${project.basedir}/../dunlin-node</dunlin.node>
           </systemPropertyVariables>
+          <environmentVariables>
+            <!-- The nodes of the smoke tests live for seconds. -->
+            <DUNLIN_JAVA_OPTS>-XX:TieredStopAtLevel=1</DUNLIN_JAVA_OPTS>
+          </environmentVariables>
         </configuration>
       </plugin>
       <!-- `java -cp target/classes:target/lib/* dev.dunlin.chaos.ChaosRun` runs from here. -->

@@ -17,6 +17,8 @@
     <!-- Only tests use these: a real Helm as a native library, and a parser of Terraform's language. -->
     <helm-java.version>0.0.19</helm-java.version>
     <hcl4j.version>0.9.8</hcl4j.version>
+    <!-- These tests would not win back the CPU time of the optimising compiler. -->
+    <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1</test.jvm.options>
   </properties>
 
   <dependencies>

@@ -11,6 +11,21 @@ permissions:
 
 # Each long step has a shorter timeout than its job, so that the reports are still uploaded.
 jobs:
+  long-tests:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      - run: sudo .ci/run --long
+        timeout-minutes: 110
+      - if: failure()
+        uses: ./.github/actions/upload-reports
+        with:
+          name: long-tests
+
   faults:
     runs-on: ubuntu-24.04
     timeout-minutes: 130

@@ -62,6 +62,9 @@ final class PodProcess implements AutoCloseable {
         command.add("--limit-modules");
         command.add(String.join(",", Files.readAllLines(Path.of("docker/java.modules"))));
         command.add("-Djdk.net.hosts.file=" + hosts);
+        // It lives for seconds, so the optimising compiler would only take CPU time from the other
+        // pods.
+        command.add("-XX:TieredStopAtLevel=1");
         for (String word : container.getCommand().subList(1, container.getCommand().size())) {
             command.add(word.replace("@/opt/dunlin/java.options", "@" + options));
         }
