@@ -320,22 +320,6 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Maven itself may run on any JDK from 17; the build always uses a JDK 25 found on the machine. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,26)</version>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -370,6 +354,32 @@
   </build>
 
   <profiles>
+    <!-- Maven itself may run on any JDK from 17; the build always uses a JDK 25 found on the machine. -->
+    <profile>
+      <id>find-jdk</id>
+      <activation>
+        <jdk>!25</jdk>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>3.3.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>select-jdk-toolchain</goal>
+                </goals>
+                <configuration>
+                  <version>[25,26)</version>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Error Prone, NullAway and javac's lints. The launchers build with -Dlint.skip, because users do not need them. -->
     <profile>
       <id>lint</id>
