@@ -334,13 +334,11 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.6</version>
         <configuration>
-          <argLine>${test.jvm.options} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC</argLine>
+          <!-- As the whole value of a system property variable, the fork number would be empty. -->
+          <argLine>${test.jvm.options} -Dtest.fork=${surefire.forkNumber} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC</argLine>
           <trimStackTrace>false</trimStackTrace>
           <excludedGroups>${test.excludedGroups}</excludedGroups>
           <forkCount>${test.forks}</forkCount>
-          <systemPropertyVariables>
-            <test.fork>${surefire.forkNumber}</test.fork>
-          </systemPropertyVariables>
           <environmentVariables>
             <!-- Tests start hundreds of nodes. WarmUpTest starts them with the default. -->
             <DUNLIN_WARM_UP_MS>0</DUNLIN_WARM_UP_MS>
