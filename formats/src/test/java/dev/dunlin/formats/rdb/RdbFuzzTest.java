@@ -71,9 +71,10 @@ class RdbFuzzTest {
                 RdbText.lines("values.txt").stream()
                         .map(line -> RdbText.unhex(line.split(" \\| ", -1)[1]))
                         .toList();
+        int runs = Repetition.of(10_000, 50_000);
         int[] accepted = {0};
         Seeds.forEach(
-                Repetition.of(10_000, 50_000),
+                runs,
                 random -> {
                     byte[] payload =
                             Mutations.sealed(
@@ -96,7 +97,7 @@ class RdbFuzzTest {
                             .isLessThan(
                                     ALLOCATED_ANYWAY + 2 * ALLOCATED_PER_BYTE_MAX * payload.length);
                 });
-        assertThat(accepted[0]).isBetween(1_000, 49_000);
+        assertThat(accepted[0]).isBetween(runs / 50, runs - runs / 50);
     }
 
     @Test
