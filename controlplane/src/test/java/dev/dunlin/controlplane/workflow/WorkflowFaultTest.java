@@ -195,7 +195,7 @@ class WorkflowFaultTest {
     }
 
     private static int firstCall(Fault fault) {
-        return 1 + fault.ordinal() % STRIDE;
+        return 1 + List.of(Fault.values()).indexOf(fault) % STRIDE;
     }
 
     /// {@return whether the workflow made at least `n` calls, so that the fault happened}
