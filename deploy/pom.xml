@@ -28,6 +28,12 @@
       <artifactId>dunlin-clusterbus</artifactId>
     </dependency>
 
+    <!-- For the RESP client. -->
+    <dependency>
+      <groupId>dev.dunlin</groupId>
+      <artifactId>dunlin-formats</artifactId>
+    </dependency>
+
     <!-- What the image carries. -->
     <dependency>
       <groupId>dev.dunlin</groupId>

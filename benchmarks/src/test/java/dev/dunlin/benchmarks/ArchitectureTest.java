@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.benchmarks;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -21,8 +23,12 @@ class ArchitectureTest {
                 .that()
                 .resideOutsideOfPackage("..micro..")
                 .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage("dev.dunlin.node..", "dev.dunlin.clusterbus..")
+                .dependOnClassesThat(
+                        resideInAnyPackage(
+                                        "dev.dunlin.node..",
+                                        "dev.dunlin.clusterbus..",
+                                        "dev.dunlin.formats..")
+                                .and(not(resideInAnyPackage("dev.dunlin.formats.resp"))))
                 .because("every server is measured the same way, ours too")
                 .check(classes);
     }

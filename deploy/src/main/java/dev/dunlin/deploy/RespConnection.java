@@ -3,10 +3,11 @@ package dev.dunlin.deploy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.BufferedInputStream;
+import dev.dunlin.formats.resp.MalformedReplyException;
+import dev.dunlin.formats.resp.Reply;
+import dev.dunlin.formats.resp.RespClient;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -19,23 +20,20 @@ final class RespConnection implements AutoCloseable {
     private static final int REPLY_MAX = 1 << 20;
 
     private final String address;
-    private final Socket socket;
-    private final InputStream in;
+    private final RespClient client;
 
     /// @param address HOST:PORT
     RespConnection(String address, Login login) throws IOException {
         this.address = address;
         Optional<String> password = login.password();
-        socket = login.socket();
+        Socket socket = login.socket();
         int colon = address.lastIndexOf(':');
         try {
-            socket.connect(
+            var target =
                     new InetSocketAddress(
                             address.substring(0, colon),
-                            Integer.parseInt(address.substring(colon + 1))),
-                    TIMEOUT_MS);
-            socket.setSoTimeout(TIMEOUT_MS);
-            in = new BufferedInputStream(socket.getInputStream());
+                            Integer.parseInt(address.substring(colon + 1)));
+            client = RespClient.connect(socket, target, TIMEOUT_MS, REPLY_MAX);
             if (password.isPresent() && !exchange("AUTH", password.get()).equals("OK")) {
                 throw new IOException("the password in " + login.passwordFile() + " is refused");
             }
@@ -84,59 +82,39 @@ final class RespConnection implements AutoCloseable {
 
     /// {@return a String, a Long or a List; an error is a String as well}
     private Object exchange(String... command) throws IOException {
-        var request = new StringBuilder("*" + command.length + "\r\n");
-        for (String word : command) {
-            request.append('$').append(word.getBytes(UTF_8).length).append("\r\n");
-            request.append(word).append("\r\n");
+        try {
+            return plain(client.call(command));
+        } catch (MalformedReplyException e) {
+            throw new IOException(
+                    e.isLength()
+                            ? "a reply of length " + e.line().substring(1)
+                            : "an answer that is none of a node: " + e.line(),
+                    e);
+        } catch (EOFException e) {
+            throw new IOException("the node closed the connection", e);
         }
-        socket.getOutputStream().write(request.toString().getBytes(UTF_8));
-        return reply();
     }
 
-    private Object reply() throws IOException {
-        String line = line();
-        String rest = line.isEmpty() ? "" : line.substring(1);
-        return switch (line.isEmpty() ? '?' : line.charAt(0)) {
-            case '+', '-' -> rest;
-            case ':' -> Long.valueOf(rest);
-            case '$' -> rest.equals("-1") ? "nothing" : text(length(rest));
-            case '*' -> {
+    private static Object plain(Reply reply) throws IOException {
+        return switch (reply) {
+            case Reply.Status status -> status.text();
+            case Reply.Failure failure -> failure.text();
+            case Reply.Int number -> Long.valueOf(number.value());
+            case Reply.Bulk bulk -> bulk.text(UTF_8);
+            case Reply.NilBulk _ -> "nothing";
+            case Reply.NilArray _ -> throw new IOException("a reply of length -1");
+            case Reply.Array array -> {
                 List<Object> items = new ArrayList<>();
-                for (int i = length(rest); i > 0; i--) {
-                    items.add(reply());
+                for (Reply item : array.items()) {
+                    items.add(plain(item));
                 }
                 yield items;
             }
-            default -> throw new IOException("an answer that is none of a node: " + line);
         };
-    }
-
-    private static int length(String text) throws IOException {
-        if (!text.matches("\\d{1,7}") || Integer.parseInt(text) > REPLY_MAX) {
-            throw new IOException("a reply of length " + text);
-        }
-        return Integer.parseInt(text);
-    }
-
-    private String text(int bytes) throws IOException {
-        byte[] text = in.readNBytes(bytes);
-        line();
-        return new String(text, UTF_8);
-    }
-
-    private String line() throws IOException {
-        var line = new StringBuilder();
-        for (int b = in.read(); b != '\n'; b = in.read()) {
-            if (b < 0 || line.length() == REPLY_MAX) {
-                throw new EOFException("the node closed the connection");
-            }
-            line.append((char) b);
-        }
-        return line.toString().strip();
     }
 
     @Override
     public void close() throws IOException {
-        socket.close();
+        client.close();
     }
 }

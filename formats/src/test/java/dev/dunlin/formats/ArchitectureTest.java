@@ -30,6 +30,16 @@ class ArchitectureTest {
                     .because("tools read and write these formats without a node");
 
     @ArchTest
+    static final ArchRule THE_CLIENT_NEEDS_ONLY_THE_JDK =
+            noClasses()
+                    .that()
+                    .resideInAPackage(ROOT + ".resp")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideOutsideOfPackages(ROOT + ".resp", "java..", "org.jspecify..")
+                    .because("it checks and measures the node, so it shares no code with it");
+
+    @ArchTest
     static final ArchRule ONLY_MEMORY_TOUCHES_SEGMENTS =
             noClasses()
                     .that()

@@ -7,9 +7,12 @@ import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.ValueCommands;
+import dev.dunlin.formats.resp.MalformedReplyException;
+import dev.dunlin.formats.resp.Reply;
+import dev.dunlin.formats.resp.RespClient;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.nio.ByteBuffer;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -21,19 +24,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: one reader and one writer.
 public final class Link implements Closeable {
-    private static final int LINE_CHARS_MAX = 64 << 10;
-    private static final int DEPTH_MAX = 16;
-    private static final byte[] LINE_END = {'\r', '\n'};
-
     /// An error reply.
     public record Refusal(String text) {}
 
     private final HostPort address;
     private final Wire wire;
+    private final RespClient client;
 
     Link(HostPort address, @Nullable SSLContext tls) throws IOException {
         this.address = address;
         this.wire = new Wire(address, tls);
+        this.client =
+                new RespClient(
+                        wire.input(), wire.output(), wire, RdbLimits.DEFAULT.stringBytesMax());
     }
 
     Wire wire() {
@@ -42,16 +45,11 @@ public final class Link implements Closeable {
 
     /// Adds a command to those that the next [#flush] sends at the latest.
     public void send(List<byte[]> command) throws IOException {
-        wire.write(("*" + command.size() + "\r\n").getBytes(ISO_8859_1));
-        for (byte[] word : command) {
-            wire.write(("$" + word.length + "\r\n").getBytes(ISO_8859_1));
-            wire.write(word);
-            wire.write(LINE_END);
-        }
+        client.send(command);
     }
 
     public void flush() throws IOException {
-        wire.flush();
+        client.flush();
     }
 
     /// {@return the reply to a command, which may be a refusal}
@@ -120,69 +118,36 @@ public final class Link implements Closeable {
     }
 
     public Object reply() throws IOException {
-        return reply(0);
-    }
-
-    private Object reply(int depth) throws IOException {
-        String line = line();
-        String rest = line.substring(1);
-        return switch (line.charAt(0)) {
-            case '+', ':' -> rest;
-            case '-' -> new Refusal(rest);
-            case '$' -> bulk(length(rest));
-            case '*' -> {
-                if (depth == DEPTH_MAX) {
-                    throw notRedis();
-                }
-                List<Object> items = new ArrayList<>();
-                for (int left = length(rest); left > 0; left--) {
-                    items.add(reply(depth + 1));
-                }
-                yield items;
-            }
-            default -> throw notRedis();
-        };
-    }
-
-    private int length(String digits) throws BackupException {
+        skipEmptyLines();
         try {
-            return Integer.parseInt(digits);
-        } catch (NumberFormatException _) {
+            return plain(client.read());
+        } catch (MalformedReplyException _) {
             throw notRedis();
         }
     }
 
-    private String bulk(int bytes) throws IOException {
-        if (bytes > RdbLimits.DEFAULT.stringBytesMax()) {
-            throw notRedis();
-        }
-        var text = new StringBuilder();
-        while (text.length() < bytes) {
-            text.append(next());
-        }
-        if (bytes >= 0 && (next() != '\r' || next() != '\n')) {
-            throw notRedis();
-        }
-        return text.toString();
-    }
-
-    /// Skips empty lines, with which a primary shows that it is alive while it prepares a snapshot.
-    private String line() throws IOException {
-        var line = new StringBuilder();
-        while (line.length() < LINE_CHARS_MAX) {
-            char c = next();
-            if (c == '\n' && !line.isEmpty()) {
-                return line.toString();
+    /// A primary sends empty lines to show that it is alive while it prepares a snapshot.
+    private void skipEmptyLines() throws IOException {
+        while (true) {
+            ByteBuffer received = wire.received();
+            byte next = received.get(received.position());
+            if (next != '\r' && next != '\n') {
+                return;
             }
-            if (c != '\r' && c != '\n') {
-                line.append(c);
-            }
+            received.get();
         }
-        throw notRedis();
     }
 
-    private char next() throws IOException {
-        return (char) (wire.received().get() & 0xff);
+    private static Object plain(Reply reply) {
+        return switch (reply) {
+            case Reply.Status status -> status.text();
+            case Reply.Failure failure -> new Refusal(failure.text());
+            case Reply.Int number -> Long.toString(number.value());
+            case Reply.Bulk bulk -> bulk.text(ISO_8859_1);
+            case Reply.Array array -> array.items().stream().map(Link::plain).toList();
+            case Reply.NilBulk _ -> "";
+            case Reply.NilArray _ -> List.of();
+        };
     }
 
     BackupException notRedis() {

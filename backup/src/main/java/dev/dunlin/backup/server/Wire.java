@@ -79,19 +79,55 @@ final class Wire implements Closeable {
         return received;
     }
 
-    void write(byte[] bytes) throws IOException {
-        int at = 0;
-        while (at < bytes.length) {
-            if (!unsent.hasRemaining()) {
-                flush();
+    /// {@return the same bytes as [#received], as a stream that fails instead of ending}
+    InputStream input() {
+        return new InputStream() {
+            @Override
+            public int read() throws IOException {
+                return received().get() & 0xff;
             }
-            int count = Math.min(bytes.length - at, unsent.remaining());
-            unsent.put(bytes, at, count);
-            at += count;
-        }
+
+            @Override
+            public int read(byte[] target, int offset, int length) throws IOException {
+                if (length == 0) {
+                    return 0;
+                }
+                int count = Math.min(length, received().remaining());
+                received.get(target, offset, count);
+                return count;
+            }
+        };
     }
 
-    void flush() throws IOException {
+    /// {@return a buffered stream to the peer}
+    OutputStream output() {
+        return new OutputStream() {
+            @Override
+            public void write(int oneByte) throws IOException {
+                write(new byte[] {(byte) oneByte}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                int done = 0;
+                while (done < length) {
+                    if (!unsent.hasRemaining()) {
+                        sendUnsent();
+                    }
+                    int count = Math.min(length - done, unsent.remaining());
+                    unsent.put(bytes, offset + done, count);
+                    done += count;
+                }
+            }
+
+            @Override
+            public void flush() throws IOException {
+                sendUnsent();
+            }
+        };
+    }
+
+    private void sendUnsent() throws IOException {
         if (unsent.position() == 0) {
             return;
         }

@@ -3,10 +3,10 @@ package dev.dunlin.benchmarks.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.BufferedInputStream;
-import java.io.EOFException;
+import dev.dunlin.formats.resp.MalformedReplyException;
+import dev.dunlin.formats.resp.Reply;
+import dev.dunlin.formats.resp.RespClient;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -18,41 +18,36 @@ public final class ControlClient implements AutoCloseable {
     private static final int TIMEOUT_MS = 60_000;
     private static final int REPLY_BYTES_MAX = 1 << 20;
 
-    private final Socket socket;
-    private final InputStream in;
+    private final RespClient client;
 
     /// Connects to 127.0.0.1:`port`.
     public ControlClient(int port) throws IOException {
-        socket = new Socket();
-        try {
-            socket.connect(
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MS);
-            socket.setSoTimeout(TIMEOUT_MS);
-            socket.setTcpNoDelay(true);
-            in = new BufferedInputStream(socket.getInputStream());
-        } catch (IOException e) {
-            socket.close();
-            throw e;
-        }
+        var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        client = RespClient.connect(new Socket(), address, TIMEOUT_MS, REPLY_BYTES_MAX);
     }
 
     /// {@return the reply to a command, without its type and length}
     public String ask(String... words) throws IOException {
-        var request = new StringBuilder("*").append(words.length).append("\r\n");
-        for (String word : words) {
-            request.append('$').append(word.getBytes(UTF_8).length).append("\r\n");
-            request.append(word).append("\r\n");
+        try {
+            Reply reply = client.call(words);
+            return switch (reply) {
+                case Reply.Status status -> status.text();
+                case Reply.Int number -> Long.toString(number.value());
+                case Reply.Bulk bulk -> bulk.text(UTF_8);
+                case Reply.Failure failure ->
+                        throw new IOException(words[0] + " failed: " + failure.text());
+                default -> throw unexpected(words[0], reply.line());
+            };
+        } catch (MalformedReplyException e) {
+            throw unexpected(words[0], e.line());
         }
-        socket.getOutputStream().write(request.toString().getBytes(UTF_8));
-        String head = line();
-        char type = head.charAt(0);
-        String rest = head.substring(1);
-        return switch (type) {
-            case '+', ':' -> rest;
-            case '$' -> bulk(Integer.parseInt(rest));
-            case '-' -> throw new IOException(words[0] + " failed: " + rest);
-            default -> throw new IOException(words[0] + " answered something unknown: " + head);
-        };
+    }
+
+    private static IOException unexpected(String command, String line) {
+        return new IOException(
+                line.startsWith("$")
+                        ? "a reply of " + line.substring(1) + " bytes"
+                        : command + " answered something unknown: " + line);
     }
 
     /// {@return a field of INFO}
@@ -69,34 +64,6 @@ public final class ControlClient implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        socket.close();
-    }
-
-    private String bulk(int bytes) throws IOException {
-        if (bytes < 0 || bytes > REPLY_BYTES_MAX) {
-            throw new IOException("a reply of " + bytes + " bytes");
-        }
-        byte[] text = in.readNBytes(bytes + 2);
-        if (text.length < bytes + 2) {
-            throw new EOFException("the server closed the connection");
-        }
-        return new String(text, 0, bytes, UTF_8);
-    }
-
-    private String line() throws IOException {
-        var line = new StringBuilder();
-        while (true) {
-            int b = in.read();
-            if (b < 0) {
-                throw new EOFException("the server closed the connection");
-            }
-            if (b == '\n' && !line.isEmpty()) {
-                return line.toString().strip();
-            }
-            if (line.length() == REPLY_BYTES_MAX) {
-                throw new IOException("a reply line without end");
-            }
-            line.append((char) b);
-        }
+        client.close();
     }
 }

@@ -2,32 +2,30 @@
 package dev.dunlin.node.replication;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.stream.Collectors.joining;
 
-import dev.dunlin.formats.replication.RespText;
-import java.io.BufferedInputStream;
-import java.io.EOFException;
+import dev.dunlin.formats.resp.Reply;
+import dev.dunlin.formats.resp.RespClient;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
 
 /// A plain blocking client: words out, the reply as text in.
 final class RedisClient implements AutoCloseable {
-    private final Socket socket;
-    private final InputStream in;
+    private final RespClient client;
 
     RedisClient(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(20_000);
-        in = new BufferedInputStream(socket.getInputStream());
+        var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        client = RespClient.connect(new Socket(), address, 20_000, Integer.MAX_VALUE);
     }
 
     /// {@return the reply} Errors keep their `-`; nil is `(nil)`; arrays are joined by spaces.
     String call(String... words) throws IOException {
-        socket.getOutputStream().write(RespText.resp(words).getBytes(ISO_8859_1));
-        return reply();
+        client.send(Arrays.stream(words).map(word -> word.getBytes(ISO_8859_1)).toList());
+        client.flush();
+        return text(client.read());
     }
 
     /// {@return one field of INFO}
@@ -40,51 +38,21 @@ final class RedisClient implements AutoCloseable {
         return "";
     }
 
-    private String reply() throws IOException {
-        String line = line();
-        return switch (line.charAt(0)) {
-            case '+', ':' -> line.substring(1);
-            case '-' -> line;
-            case '$' -> bulk(Integer.parseInt(line, 1, line.length(), 10));
-            case '*' -> array(Integer.parseInt(line, 1, line.length(), 10));
-            default -> throw new IOException("strange reply: " + line);
+    private static String text(Reply reply) {
+        return switch (reply) {
+            case Reply.Status status -> status.text();
+            case Reply.Failure failure -> failure.line();
+            case Reply.Int number -> Long.toString(number.value());
+            case Reply.Bulk bulk -> bulk.text(ISO_8859_1);
+            case Reply.Array array ->
+                    array.items().stream().map(RedisClient::text).collect(joining(" "));
+            case Reply.NilBulk _ -> "(nil)";
+            case Reply.NilArray _ -> "";
         };
-    }
-
-    private String bulk(int bytes) throws IOException {
-        if (bytes < 0) {
-            return "(nil)";
-        }
-        String text = new String(in.readNBytes(bytes), ISO_8859_1);
-        in.skipNBytes(2);
-        return text;
-    }
-
-    private String array(int count) throws IOException {
-        List<String> parts = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            parts.add(reply());
-        }
-        return String.join(" ", parts);
-    }
-
-    private String line() throws IOException {
-        StringBuilder text = new StringBuilder();
-        while (true) {
-            int b = in.read();
-            if (b < 0) {
-                throw new EOFException("after: " + text);
-            }
-            if (b == '\n') {
-                text.setLength(text.length() - 1);
-                return text.toString();
-            }
-            text.append((char) b);
-        }
     }
 
     @Override
     public void close() throws IOException {
-        socket.close();
+        client.close();
     }
 }
