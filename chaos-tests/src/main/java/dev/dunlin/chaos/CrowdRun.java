@@ -67,7 +67,7 @@ final class CrowdRun implements Callable<Integer> {
             defaultValue = "0",
             description =
                     "Limit of open files for the node (ulimit -n). Default: that of this shell.")
-    private int fileHandles;
+    private int fileDescriptors;
 
     @Option(
             names = "--pause",
@@ -91,7 +91,7 @@ final class CrowdRun implements Callable<Integer> {
                 new Crowd.Plan(
                         Duration.ofMinutes(minutes),
                         memoryMib,
-                        fileHandles,
+                        fileDescriptors,
                         connections,
                         Duration.ofMillis(pauseMs),
                         Duration.ofMillis(WAIT_MS_MAX));
@@ -105,7 +105,7 @@ final class CrowdRun implements Callable<Integer> {
         report.start(servers, "process", plan.settings());
         String arguments =
                 " --minutes %d --memory %d --connections %d --file-handles %d --pause %d"
-                        .formatted(minutes, memoryMib, connections, fileHandles, pauseMs);
+                        .formatted(minutes, memoryMib, connections, fileDescriptors, pauseMs);
         try (var nodes = new Clusters(1)) {
             for (ServerUnderTest server : servers) {
                 Experiment experiment =

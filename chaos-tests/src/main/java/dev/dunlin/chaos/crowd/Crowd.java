@@ -33,22 +33,22 @@ public final class Crowd implements Workload {
     private static final long MIB = 1 << 20;
 
     /// @param memoryMib what the node may take in all
-    /// @param fileHandles `ulimit -n` of the node, 0 for that of this process
+    /// @param fileDescriptors `ulimit -n` of the node, 0 for that of this process
     /// @param connections idle ones, besides the clients that do something
     /// @param pause of a client between two commands
     /// @param waitMax how long a PING may wait
     public record Plan(
             Duration length,
             int memoryMib,
-            int fileHandles,
+            int fileDescriptors,
             int connections,
             Duration pause,
             Duration waitMax) {
         /// Three eighths of the memory are for data. The JVM itself takes some 100 MiB, and buffers take their limit twice.
         public ClusterSettings settings() {
             List<String> launcher = new ArrayList<>();
-            if (fileHandles > 0) {
-                launcher.addAll(List.of("prlimit", "--nofile=" + fileHandles));
+            if (fileDescriptors > 0) {
+                launcher.addAll(List.of("prlimit", "--nofile=" + fileDescriptors));
             }
             launcher.addAll(
                     List.of(

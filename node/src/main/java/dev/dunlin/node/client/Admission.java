@@ -52,7 +52,7 @@ final class Admission {
     private final ClientRegistry registry;
     private final CommandProcessor processor;
     private final KeyspaceStats stats;
-    private final FileHandles handles;
+    private final FileDescriptors descriptors;
     private final UnauthenticatedBuffers unauthenticated =
             new UnauthenticatedBuffers(BufferShares.ofProcess().clientBytes());
     private int tlsRefusals;
@@ -64,14 +64,14 @@ final class Admission {
             ClientRegistry registry,
             CommandProcessor processor,
             KeyspaceStats stats,
-            FileHandles handles) {
+            FileDescriptors descriptors) {
         this.loop = loop;
         this.settings = settings;
         this.network = network;
         this.registry = registry;
         this.processor = processor;
         this.stats = stats;
-        this.handles = handles;
+        this.descriptors = descriptors;
     }
 
     /// @param unixSocket the file through which it has come; null for TCP
@@ -116,7 +116,8 @@ final class Admission {
         // The limit is read each time, because CONFIG SET can change it.
         return registry.size() >= settings.get(Directives.MAX_CLIENTS)
                 || !registry.hasRoom()
-                || (channel instanceof UnixChannel unix && !handles.allows(unix.fd().intValue()));
+                || (channel instanceof UnixChannel unix
+                        && !descriptors.allows(unix.fd().intValue()));
     }
 
     private void refuse(Channel channel, boolean encrypted, String error) {

@@ -44,7 +44,7 @@ public final class RespServer implements AutoCloseable {
     private final Transport transport;
     private final Settings settings;
     private final Admission admission;
-    private final FileHandles handles;
+    private final FileDescriptors descriptors;
     private final Listeners listeners;
     private final ChannelGroup connections;
     private @Nullable UnixListener unix;
@@ -63,10 +63,11 @@ public final class RespServer implements AutoCloseable {
         this.settings = settings;
         this.connections = new DefaultChannelGroup(loop.eventLoop());
 
-        this.handles =
-                new FileHandles(ProcessStats.fileHandlesMax(), ProcessStats.fileHandlesOpen());
+        this.descriptors =
+                new FileDescriptors(
+                        ProcessStats.fileDescriptorsMax(), ProcessStats.fileDescriptorsOpen());
         this.admission =
-                new Admission(loop, settings, network, registry, processor, stats, handles);
+                new Admission(loop, settings, network, registry, processor, stats, descriptors);
         this.listeners =
                 new Listeners(
                         bootstrap(this::accept)
@@ -176,13 +177,13 @@ public final class RespServer implements AutoCloseable {
 
     /// Lowers `maxclients` to what the limit of file descriptors allows.
     private void limitClients() throws IOException {
-        int most = handles.clientsMax();
+        int most = descriptors.clientsMax();
         if (most < 1) {
             throw new IOException(
                     "the current 'ulimit -n' of "
-                            + handles.limit()
+                            + descriptors.limit()
                             + " is not enough; it must be at least "
-                            + handles.limitMin());
+                            + descriptors.limitMin());
         }
         int wanted = settings.get(Directives.MAX_CLIENTS);
         if (wanted > most) {
@@ -190,7 +191,7 @@ public final class RespServer implements AutoCloseable {
                     "maxclients has been reduced to compensate for low ulimit maxclients={} wanted={} open_files_max={}",
                     most,
                     wanted,
-                    handles.limit());
+                    descriptors.limit());
             settings.set(Directives.MAX_CLIENTS, most);
         }
         settings.onChange(

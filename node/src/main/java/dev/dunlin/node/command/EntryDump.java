@@ -2,7 +2,7 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.formats.rdb.DumpPayload;
-import dev.dunlin.formats.rdb.FieldTimesTrailer;
+import dev.dunlin.formats.rdb.FieldTtlTrailer;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.keyspace.TimedHash;
@@ -80,10 +80,10 @@ public final class EntryDump {
         int start = out.writerIndex();
         hash.forEach(pair -> {
             if (pair.timeMs() != HashValue.NO_TIME) {
-                FieldTimesTrailer.add(
+                FieldTtlTrailer.add(
                         encoder, out, pair.fieldAddress(), pair.fieldBytes(), pair.timeMs());
             }
         });
-        FieldTimesTrailer.end(out, start);
+        FieldTtlTrailer.end(out, start);
     }
 }

@@ -18,8 +18,8 @@ final class ProcessMetrics {
         long collectingMs = ManagementFactory.getGarbageCollectorMXBeans().stream().mapToLong(gc -> Math.max(0, gc.getCollectionTime())).sum();
         page.counter("redis_cpu_sys_seconds_total", cpu.system(), "System CPU time of the process.");
         page.counter("redis_cpu_user_seconds_total", cpu.user(), "User CPU time of the process.");
-        page.gauge("process_open_fds", ProcessStats.fileHandlesOpen(), "Open file descriptors.");
-        page.gauge("process_max_fds", ProcessStats.fileHandlesMax(), "The limit of open file descriptors.");
+        page.gauge("process_open_fds", ProcessStats.fileDescriptorsOpen(), "Open file descriptors.");
+        page.gauge("process_max_fds", ProcessStats.fileDescriptorsMax(), "The limit of open file descriptors.");
         page.gauge("dunlin_heap_used_bytes", HeapBudget.usedBytes(), "Java heap in use, garbage included.");
         page.gauge("dunlin_heap_max_bytes", HeapBudget.maxBytes(), "The limit of the Java heap.");
         page.gauge("dunlin_buffer_pool_bytes", PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory(),

@@ -43,7 +43,7 @@ public final class ProcessStats {
     }
 
     /// {@return `ulimit -n`, which the JVM has already raised as far as it may}
-    public static long fileHandlesMax() {
+    public static long fileDescriptorsMax() {
         return read(Path.of("/proc/self/limits"))
                 .lines()
                 .filter(line -> line.startsWith(OPEN_FILES))
@@ -55,7 +55,7 @@ public final class ProcessStats {
     }
 
     /// {@return how many file descriptors are open}
-    public static long fileHandlesOpen() {
+    public static long fileDescriptorsOpen() {
         String[] open = new File("/proc/self/fd").list();
         return open == null ? 0 : open.length;
     }

@@ -109,13 +109,13 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    int openFileHandles() {
+    int openFileDescriptors() {
         Path open = Path.of("/proc", Long.toString(Objects.requireNonNull(process).pid()), "fd");
         return Objects.requireNonNull(open.toFile().list()).length;
     }
 
     /// Changes the process's `ulimit -n`.
-    void limitFileHandles(int most) throws IOException, InterruptedException {
+    void limitFileDescriptors(int most) throws IOException, InterruptedException {
         String pid = Long.toString(Objects.requireNonNull(process).pid());
         int status =
                 new ProcessBuilder("prlimit", "--pid", pid, "--nofile=" + most).start().waitFor();

@@ -31,7 +31,7 @@ final class StartErrorsTest {
     }
 
     @Test
-    void givenTooFewFileHandlesWhenStartedThenOneLineSaysHowManyItTakes() throws Exception {
+    void givenTooFewFileDescriptorsWhenStartedThenOneLineSaysHowManyItTakes() throws Exception {
         assertThat(start("ulimit -n 50 && exec \"$@\"", Ports.free()))
                 .startsWith(
                         "dunlin-node cannot start: the current 'ulimit -n' of 50 is not enough; it must"

@@ -4,7 +4,7 @@ package dev.dunlin.node.command.generic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import dev.dunlin.formats.rdb.FieldTimesTrailer;
+import dev.dunlin.formats.rdb.FieldTtlTrailer;
 import dev.dunlin.formats.rdb.PayloadReader;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbLimits;
@@ -53,7 +53,7 @@ final class Restoration implements UnfinishedWork {
     private Phase phase = Phase.CHECKSUM;
     private int restarts;
     private @Nullable RestoredValue value;
-    private @Nullable FieldTimesTrailer times;
+    private @Nullable FieldTtlTrailer times;
 
     /// The payload for the log, if it is long and not every replica could read the one that has come.
     private @Nullable SlicedDump logForm;
@@ -152,7 +152,7 @@ final class Restoration implements UnfinishedWork {
                         reader.open(new RdbLimits(stringBytesMax(), 1, false)),
                         args.hash(1),
                         expireAtMs);
-        times = new FieldTimesTrailer(args.address(PAYLOAD), args.bytes(PAYLOAD));
+        times = new FieldTtlTrailer(args.address(PAYLOAD), args.bytes(PAYLOAD));
         phase = Phase.VALUE;
     }
 

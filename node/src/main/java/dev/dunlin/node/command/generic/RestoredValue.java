@@ -2,7 +2,7 @@
 package dev.dunlin.node.command.generic;
 
 import dev.dunlin.formats.memory.Blob;
-import dev.dunlin.formats.rdb.FieldTimesTrailer;
+import dev.dunlin.formats.rdb.FieldTtlTrailer;
 import dev.dunlin.formats.rdb.LongString;
 import dev.dunlin.formats.rdb.RdbValue;
 import dev.dunlin.formats.rdb.StreamPart;
@@ -113,14 +113,14 @@ final class RestoredValue {
     /// Gives the next fields of a complete hash their TTLs.
     ///
     /// @return whether there are no more
-    boolean addTimes(Supplier<FieldTimesTrailer.@Nullable FieldTime> times) {
+    boolean addTimes(Supplier<FieldTtlTrailer.@Nullable FieldTtl> times) {
         if (!(value instanceof RdbValue.HashPairs)) {
             return true;
         }
         HashValue made = open(ctx.values().hashes());
         work = 0;
         while (work < SLICE_BYTES) {
-            FieldTimesTrailer.FieldTime time = times.get();
+            FieldTtlTrailer.FieldTtl time = times.get();
             if (time == null) {
                 return true;
             }

@@ -4,7 +4,7 @@ package dev.dunlin.node.persistence.snapshot;
 import dev.dunlin.formats.codec.Crc64;
 import dev.dunlin.formats.memory.MappedBuffer;
 import dev.dunlin.formats.rdb.DumpPayload;
-import dev.dunlin.formats.rdb.FieldTimesTrailer;
+import dev.dunlin.formats.rdb.FieldTtlTrailer;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.node.keyspace.Keyspace;
@@ -194,14 +194,14 @@ public final class SlicedDump {
         if (position != 0) {
             return Phase.TIMES;
         }
-        FieldTimesTrailer.end(out, trailerStart);
+        FieldTtlTrailer.end(out, trailerStart);
         return Phase.CHECKSUM;
     }
 
     private void time(int ref) {
         long field = keyspace.allocator().address(ref);
         if (Entry.expires(field)) {
-            FieldTimesTrailer.add(
+            FieldTtlTrailer.add(
                     encoder, out, Entry.key(field), Entry.keyBytes(field), Entry.expireAtMs(field));
         }
         work += ELEMENT_BYTES;

@@ -28,7 +28,7 @@ import java.util.random.RandomGenerator;
 /// A flyweight: `open` one hash, use it, open the next; no Java objects are allocated. A hash that
 /// outgrows the limits of the small layout becomes large, and stays large. Once any of its fields
 /// has been given a TTL, it has the layout that [TimedHash] describes; the code for that is in
-/// [FieldTimes]. Every change goes through the [Database], so that a running snapshot sees the old
+/// [FieldTtls]. Every change goes through the [Database], so that a running snapshot sees the old
 /// state first.
 ///
 /// After [#find] and [#random], and inside a visitor, the hash shows one pair: its field and value
@@ -56,7 +56,7 @@ public final class HashValue extends OpenValue<HashValue> {
 
     private final HashIndex index;
     private final ElementTables tables;
-    private final FieldTimes times;
+    private final FieldTtls times;
     private final ListpackElement fieldElement = new ListpackElement();
     private final ListpackElement valueElement = new ListpackElement();
 
@@ -87,7 +87,7 @@ public final class HashValue extends OpenValue<HashValue> {
         super(keyspace);
         this.index = keyspace.index();
         this.tables = new ElementTables(keyspace);
-        this.times = new FieldTimes(keyspace, tables);
+        this.times = new FieldTtls(keyspace, tables);
         this.fieldDigits = keyspace.allocateScratch(2 * DIGITS_BYTES);
         this.valueDigits = fieldDigits + DIGITS_BYTES;
     }
@@ -175,7 +175,7 @@ public final class HashValue extends OpenValue<HashValue> {
 
     /// {@return how many elements of the pack belong to each field, including the field itself}
     private int group() {
-        return isTimed() ? FieldTimes.GROUP : 2;
+        return isTimed() ? FieldTtls.GROUP : 2;
     }
 
     private int headerBytes() {
@@ -374,7 +374,7 @@ public final class HashValue extends OpenValue<HashValue> {
         }
         if (isPacked()) {
             long pack = pack();
-            int at = Pack.find(pack, fieldElement.ofMemory(field, bytes), FieldTimes.GROUP);
+            int at = Pack.find(pack, fieldElement.ofMemory(field, bytes), FieldTtls.GROUP);
             int time = Pack.next(pack, Pack.next(pack, at));
             long grown = Pack.bytesAfterReplace(pack, time, valueElement.ofInteger(atMs));
             if (grown <= Pack.BYTES_MAX) {
@@ -473,7 +473,7 @@ public final class HashValue extends OpenValue<HashValue> {
         Pack.retain(
                 pack,
                 at -> {
-                    if (step[0]++ % FieldTimes.GROUP == 0) {
+                    if (step[0]++ % FieldTtls.GROUP == 0) {
                         showPair(pack, at, true);
                         kept[0] = timeMs == NO_TIME || timeMs >= unixMs;
                         if (!kept[0]) {

@@ -55,7 +55,7 @@ class KeyspaceSnapshotTest {
         if (random.nextInt(3) == 0) {
             giveUp(box, random, cluster);
         }
-        box.fieldTimes = random.nextBoolean();
+        box.fieldTtls = random.nextBoolean();
         List<String> cut = box.content();
         KeyspaceSnapshot snapshot = box.begin();
         int changesMax = random.nextInt(40);

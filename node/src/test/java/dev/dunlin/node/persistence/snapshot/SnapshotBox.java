@@ -55,7 +55,7 @@ final class SnapshotBox implements AutoCloseable {
     final ByteArrayOutputStream file = new ByteArrayOutputStream();
 
     /// Whether the reader of snapshots supports fields that expire.
-    boolean fieldTimes = true;
+    boolean fieldTtls = true;
 
     private final boolean cluster;
     private final long keyScratch;
@@ -558,7 +558,7 @@ final class SnapshotBox implements AutoCloseable {
                         new SnapshotForm(
                                 null,
                                 true,
-                                fieldTimes ? DataFormat.REDIS : DataFormat.COMMON,
+                                fieldTtls ? DataFormat.REDIS : DataFormat.COMMON,
                                 false,
                                 RdbWriter.Trailer.CHECKSUM,
                                 List.of()),
@@ -621,7 +621,7 @@ final class SnapshotBox implements AutoCloseable {
     /// {@return the content of a node that has loaded the file}
     List<String> loaded() throws IOException {
         try (var target = new SnapshotBox(cluster)) {
-            target.fieldTimes = fieldTimes;
+            target.fieldTtls = fieldTtls;
             var batches =
                     new LoadBatches(
                             new RdbReader(
@@ -693,7 +693,7 @@ final class SnapshotBox implements AutoCloseable {
         reader.forEach(pair -> {
             String field = string(pair.fieldAddress(), pair.fieldBytes());
             String value = string(pair.valueAddress(), pair.valueBytes());
-            boolean timed = fieldTimes && pair.timeMs() != HashValue.NO_TIME;
+            boolean timed = fieldTtls && pair.timeMs() != HashValue.NO_TIME;
             String old = pairs.put(field, timed ? value + " until " + pair.timeMs() : value);
             assertThat(old).isNull();
         });

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node in its own process, whose file handles run out.
-class FewFileHandlesTest {
+class FewFileDescriptorsTest {
     private static final int CLIENTS = 40;
 
     @TempDir private Path dir;
@@ -36,7 +36,7 @@ class FewFileHandlesTest {
             var first = new RawConnection(node.port());
             clients.add(first);
             assertThat(first.call("PING")).isEqualTo("+PONG");
-            node.limitFileHandles(node.openFileHandles() + CLIENTS / 2);
+            node.limitFileDescriptors(node.openFileDescriptors() + CLIENTS / 2);
 
             for (int i = 0; i < CLIENTS; i++) {
                 clients.add(new RawConnection(node.port()).send("PING\r\n"));

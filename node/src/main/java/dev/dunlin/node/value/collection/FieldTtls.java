@@ -21,7 +21,7 @@ import dev.dunlin.node.value.encoding.Pack;
 /// that expired fields are found without going through the others.
 ///
 /// Thread: owned by the node's loop.
-final class FieldTimes {
+final class FieldTtls {
     /// Elements that belong together in the pack of a small hash: field, value, expiry time.
     static final int GROUP = 3;
 
@@ -31,7 +31,7 @@ final class FieldTimes {
     private final ElementTables tables;
     private final ListpackElement none = new ListpackElement().ofInteger(HashValue.NO_TIME);
 
-    FieldTimes(Keyspace keyspace, ElementTables tables) {
+    FieldTtls(Keyspace keyspace, ElementTables tables) {
         this.index = keyspace.index();
         this.allocator = keyspace.allocator();
         this.heaps = keyspace.fieldHeaps();

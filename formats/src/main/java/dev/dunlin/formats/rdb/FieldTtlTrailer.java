@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 /// would refuse the types that 7.4 has for such hashes.
 ///
 /// Thread: one reader.
-public final class FieldTimesTrailer {
+public final class FieldTtlTrailer {
     /// A field and when it expires.
     ///
     /// @param field its address in the payload
     /// @param timeMs Unix time in milliseconds, positive
-    public record FieldTime(long field, int fieldBytes, long timeMs) {}
+    public record FieldTtl(long field, int fieldBytes, long timeMs) {}
 
     private static final long MARK =
             ByteBuffer.wrap("dunlinHX".getBytes(US_ASCII)).order(ByteOrder.LITTLE_ENDIAN).getLong();
@@ -37,7 +37,7 @@ public final class FieldTimesTrailer {
     private int at;
 
     /// Begins to read the trailer of an intact payload in native memory, which need not have one.
-    public FieldTimesTrailer(long payload, int payloadBytes) {
+    public FieldTtlTrailer(long payload, int payloadBytes) {
         to = payloadBytes - DumpPayload.FOOTER_BYTES - END_BYTES;
         boolean marked = to >= 0 && Memory.getLong(payload + to + Integer.BYTES) == MARK;
         int bytes = marked ? Memory.getInt(payload + to) : 0;
@@ -62,7 +62,7 @@ public final class FieldTimesTrailer {
     /// {@return the next field, or null when no valid one follows}
     ///
     /// @param payload where the payload is now
-    public @Nullable FieldTime next(long payload) {
+    public @Nullable FieldTtl next(long payload) {
         int room = to - at - FIELD_BYTES_MIN;
         int bytes = room < 0 ? -1 : Memory.getInt(payload + at);
         if (bytes < 0 || bytes > room) {
@@ -71,6 +71,6 @@ public final class FieldTimesTrailer {
         long field = payload + at + Integer.BYTES;
         at += FIELD_BYTES_MIN + bytes;
         long timeMs = Memory.getLong(payload + at - Long.BYTES);
-        return timeMs > 0 ? new FieldTime(field, bytes, timeMs) : null;
+        return timeMs > 0 ? new FieldTtl(field, bytes, timeMs) : null;
     }
 }

@@ -7,14 +7,14 @@ package dev.dunlin.node.client;
 ///
 /// ```
 /// 0 .. in use at the start .. clients .................. | reserve: 1/8, from 32 to 1024 |
-///                                        maxclients ends here ^      ^ no client gets a higher handle
+///                                        maxclients ends here ^      ^ no client gets a higher descriptor
 /// ```
 ///
 /// The second limit matters when something else has taken more since, such as the clients of another node in the same process.
 ///
 /// @param limit `ulimit -n`
 /// @param used how many are open before the first client comes
-record FileHandles(long limit, long used) {
+record FileDescriptors(long limit, long used) {
     private static final long RESERVE_MIN = 32;
     private static final long RESERVE_MAX = 1024;
 
@@ -23,9 +23,9 @@ record FileHandles(long limit, long used) {
         return (int) Math.min(Integer.MAX_VALUE, limit - used - reserve());
     }
 
-    /// {@return whether a client may keep this handle} The system always gives out the lowest number that is free.
-    boolean allows(int handle) {
-        return handle < limit - reserve() / 2;
+    /// {@return whether a client may keep this descriptor} The system always gives out the lowest number that is free.
+    boolean allows(int descriptor) {
+        return descriptor < limit - reserve() / 2;
     }
 
     /// {@return the smallest `ulimit -n` with which a node starts}
