@@ -18,6 +18,7 @@ import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.resp.ScoreText;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +64,10 @@ final class ScriptCalls {
     private final CommandReplies replies = new CommandReplies();
     private long[] addresses = new long[ARGUMENTS];
     private int[] lengths = new int[ARGUMENTS];
-    private ByteBuf memory = PooledByteBufAllocator.DEFAULT.directBuffer(MEMORY_BYTES);
+
+    /// Holds the arguments of a command. It is empty between scripts, so a node that stops has nothing to release here.
+    private ByteBuf memory = Unpooled.EMPTY_BUFFER;
+
     private @Nullable ScriptRun run;
     private @Nullable LuaState state;
 
@@ -102,9 +106,8 @@ final class ScriptCalls {
             addresses = new long[ARGUMENTS];
             lengths = new int[ARGUMENTS];
         }
-        if (memory.capacity() > MEMORY_BYTES) {
-            replaceMemory(MEMORY_BYTES).release();
-        }
+        memory.release();
+        memory = Unpooled.EMPTY_BUFFER;
     }
 
     /// {@return the memory that was used so far} If there is no new memory, the old one stays in use.
@@ -222,11 +225,11 @@ final class ScriptCalls {
             }
             bytes += word instanceof LuaString text ? text.length() : ScoreText.BYTES_MAX;
         }
-        if (bytes > memory.capacity()) {
+        if (bytes > memory.capacity() || memory.capacity() == 0) {
             if (bytes > Integer.MAX_VALUE) {
                 return WRONG_ARGUMENTS;
             }
-            growMemory((int) bytes);
+            growMemory(Math.max(MEMORY_BYTES, (int) bytes));
         }
         long at = memory.memoryAddress();
         for (int i = 0; i < words.length; i++) {
