@@ -86,7 +86,7 @@ def main():
             for failure in failures:
                 print(failure, flush=True)
             failed = failed or bool(failures)
-            page.update(program, words, program.reason or result.text.splitlines()[-1])
+            page.update(program, words, program.reason or (result.text.splitlines()[-1] if failures else ""))
     sys.exit(1 if failed else 0)
 
 

@@ -5,20 +5,25 @@ from install import SOURCES, version
 from programs import PROGRAMS
 
 PAGE = SOURCES.parent / "docs/clients.md"
-HEAD = """# Libraries that were tried
+HEAD = """# Tested client libraries
 
-Written by `bin/dev clients`, which installs these libraries, runs a program with each and checks what the library promises: no job lost,
-never two holders of a lock, never more requests than the limit allows, every session kept. Each program runs against one node, against a
-cluster of three shards, against that cluster while `clusterctl failover` and `clusterctl reshard` move the very keys it uses, and while
-the primary that has these keys is killed with signal 9. A replica takes over after some seconds, and the program has to go on before the
-killed node is started again.
+The table shows which job queues, locks, rate limiters and session stores work with Dunlin. A test program for each library checks the
+library's guarantee, for example that no job is lost or that a lock never has two holders. Each program runs in four setups:
 
-| library | version | tried as | one node | cluster | while it changes | a primary is killed | notes |
+- **One node:** a single node.
+- **Cluster:** a cluster of three shards.
+- **Failover and reshard:** the same cluster, while `clusterctl failover` and `clusterctl reshard` move the program's keys.
+- **Primary killed:** the primary that has the program's keys is killed with SIGKILL. A replica takes over after a few seconds.
+  The program must continue before the killed node is restarted.
+
+`stuck` means that the program stops making progress, for the reason in the notes. `-` means that the setup was not run.
+
+| Library | Version | Tested as | One node | Cluster | Failover and reshard | Primary killed | Notes |
 |---|---|---|---|---|---|---|---|
 """
 FOOT = """
-To run it again: `bin/dev clients`, or `bin/dev clients --only bullmq`. The programs are in [clients](../clients), and each says on top
-what its library promises during a failover and when a primary dies.
+`bin/dev clients` installs the libraries, runs the programs and writes this page. `bin/dev clients --only bullmq` runs one program.
+The programs are in [clients](../clients). The comment at the top of each says what its library guarantees during a failover and when a primary fails.
 """
 
 
@@ -34,4 +39,4 @@ def update(program, words, note):
 
 def row(program):
     """How a program's row begins. With another version its results no longer hold."""
-    return f"| {program.package} | {version(program)} | {program.purpose} |"
+    return f"| {program.title or program.package} | {version(program)} | {program.purpose} |"

@@ -21,6 +21,8 @@ class Program:
     crash_error: str = ""
     # Where that comes from.
     reason: str = ""
+    # The name in docs/clients.md, if it is not that of the package.
+    title: str = ""
 
 
 def js(name, purpose, package=None, **cluster):
@@ -36,7 +38,7 @@ def go(name, package, purpose):
 
 
 # node-redis looks for the new owner of a slot only when a node redirects it, which a dead one does not. The same happens with redis-server.
-WAITS_REASON = "its client, node-redis, waits for a killed primary to come back, though a replica has taken over"
+WAITS_REASON = "Its client, node-redis, waits for the killed primary although a replica has taken over."
 
 PROGRAMS = (
     js("bullmq", "job queue with delays, priorities and retries"),
@@ -44,27 +46,27 @@ PROGRAMS = (
     python(
         "rq", "rq", "rq_jobs.py", "background jobs",
         cluster_error="'RedisCluster' object has no attribute 'connection_pool'",
-        reason="no support for Redis Cluster: its worker refuses such a client",
+        reason="It does not support Redis Cluster: its worker rejects a cluster client.",
     ),
     python(
         "celery", "celery", "celery_tasks.py", "tasks and their results",
         cluster_error="kombu.exceptions.OperationalError: ",
-        reason="no support for Redis Cluster: it speaks to one node and follows no redirection",
+        reason="It does not support Redis Cluster: it connects to one node and does not follow redirects.",
     ),
-    js("redlock", "lock, prolonged while it is held"),
+    js("redlock", "lock that is extended while it is held"),
     go("redsync", "github.com/go-redsync/redsync/v4", "lock"),
-    python("redis-py-lock", "redis", "redis_lock.py", "lock"),
+    python("redis-py-lock", "redis", "redis_lock.py", "lock", title="redis-py (lock)"),
     js("rate-limiter-flexible", "rate limiter"),
     go("redis_rate", "github.com/go-redis/redis_rate/v10", "rate limiter with a leaky bucket"),
     python("limits", "limits", "limits_window.py", "rate limiter with sliding windows"),
-    js("connect-redis", "sessions of a web application", crash_error=WAITS, reason=f"{WAITS_REASON}; no session is lost"),
-    python("redis-py-cache", "redis", "redis_cache.py", "client-side cache"),
+    js("connect-redis", "sessions of a web application", crash_error=WAITS, reason=f"{WAITS_REASON} No session is lost."),
+    python("redis-py-cache", "redis", "redis_cache.py", "client-side cache", title="redis-py (cache)"),
     js(
-        "socket.io", "chat over several servers, with sharded publishing", "@socket.io/redis-adapter",
+        "socket.io", "chat across several servers, with sharded Pub/Sub", "@socket.io/redis-adapter",
         # So it is with redis-server 7.0.
         change_error="not as expected: the other server hears message",
         crash_error=WAITS,
-        reason=f"{WAITS_REASON}; and it loses its subscription when the channel's slot moves to another shard",
+        reason=f"{WAITS_REASON} It also loses its subscription when the channel's slot migrates to another shard.",
     ),
-    js("moleculer", "calls between microservices, with publishing"),
+    js("moleculer", "calls between microservices, with Pub/Sub"),
 )
