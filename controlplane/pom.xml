@@ -13,8 +13,6 @@
 
   <properties>
     <protobuf.sources>${project.build.directory}/generated-sources/protobuf</protobuf.sources>
-    <!-- These tests would not win back the CPU time of the optimising compiler. -->
-    <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1</test.jvm.options>
   </properties>
 
   <dependencies>
