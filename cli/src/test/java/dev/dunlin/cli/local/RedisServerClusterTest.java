@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The contract with redis-server as nodes: the reference that defines what the protocol means.
+@SuppressWarnings("JUnitMethodInvoked") // An override only adds a tag.
 class RedisServerClusterTest extends LocalClusterContract {
     @Override
     Path nodeBinary(Path directory) {
