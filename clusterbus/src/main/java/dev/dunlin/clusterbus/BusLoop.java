@@ -139,6 +139,7 @@ final class BusLoop {
             return;
         }
         try {
+            feed(new Event.InSyncReported(host.inSyncStatus(), clock.nowMs()));
             feed(new Event.HostReported(host.status(), clock.nowMs()));
         } catch (RuntimeException broken) {
             fail(broken);

@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus;
 
 import dev.dunlin.clusterbus.engine.HostStatus;
+import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeAddress;
@@ -18,6 +19,9 @@ public interface ClusterHost {
     /// {@return the replication status; asked for on every tick, and about the loaded data before
     /// the first}
     HostStatus status();
+
+    /// {@return the state of lossless mode; asked for together with [#status]}
+    InSyncStatus inSyncStatus();
 
     /// {@return how long ago the data loop last finished a turn}
     ///

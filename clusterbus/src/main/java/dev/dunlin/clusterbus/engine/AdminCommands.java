@@ -113,8 +113,10 @@ final class AdminCommands {
         }
         myself.clear(NodeFlags.MIGRATE_TO);
         blacklist.clear();
-        myself.shardId = command.hard() ? ShardId.random(core.random) : myself.shardId;
+        boolean hadRecord = core.records.of(myself.shardId).record() != null;
+        myself.shardId = command.hard() || hadRecord ? ShardId.random(core.random) : myself.shardId;
         if (command.hard()) {
+            core.records.clear();
             core.table.resetEpochs(core.randomId());
         }
         if (wasReplica) {
@@ -150,7 +152,7 @@ final class AdminCommands {
             case FORCE -> manualFailover.force();
             case TAKEOVER -> {
                 epochs.bump();
-                roles.promote(myself.configEpoch);
+                roles.promote(myself.configEpoch, null);
             }
         }
         return CommandResult.OK;

@@ -53,6 +53,27 @@ public sealed interface ClusterCommand {
     /// @param epochMax the newest configEpoch that the other claim can have
     record KeepSlots(long epochMax) implements ClusterCommand {}
 
+    /// Begins a migration of `slots` to the shard of the primary `target` in lossless mode. The view shows its id once it is written.
+    record OfferSlots(SlotSet slots, String target) implements ClusterCommand {}
+
+    /// This node has stopped serving the offered `slots`, and has sent all their writes. They are given away once the target is prepared.
+    record GiveSlots(SlotSet slots) implements ClusterCommand {}
+
+    /// Aborts the migration of `slots`, unless they are given away already. The view shows whether they may be served again.
+    record WithdrawSlots(SlotSet slots) implements ClusterCommand {}
+
+    /// This node has committed all keys of `slots`, which the primary `source` has offered under `id`.
+    record PrepareSlots(SlotSet slots, String source, long id) implements ClusterCommand {}
+
+    /// CLUSTER DURABILITY LOSSLESS and ASYNC.
+    record SetDurability(boolean lossless, int copiesMin) implements ClusterCommand {}
+
+    /// CLUSTER DURABILITY RELEASE.
+    record ReleaseNode(String node) implements ClusterCommand {}
+
+    /// CLUSTER DURABILITY ACCEPT-LOSS.
+    record AcceptLoss() implements ClusterCommand {}
+
     /// CLUSTER BUMPEPOCH.
     record BumpEpoch() implements ClusterCommand {}
 

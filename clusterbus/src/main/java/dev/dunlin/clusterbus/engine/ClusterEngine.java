@@ -28,6 +28,8 @@ public final class ClusterEngine {
     /// This node's slots in the last view.
     private SlotSet shownSlots = SlotSet.EMPTY;
 
+    private long shownSerial;
+
     private final FailoverElection election;
     private final ManualFailover manualFailover;
     private final ReplicaMigration replicaMigration;
@@ -35,6 +37,7 @@ public final class ClusterEngine {
     private final StrayKeys strayKeys;
     private final UnfinishedImports imports;
     private final Recovery recovery;
+    private final LosslessMode lossless;
     private final Epochs epochs;
     private final SlotCommands slotCommands;
     private final AdminCommands adminCommands;
@@ -55,7 +58,13 @@ public final class ClusterEngine {
     ///     from it
     public ClusterEngine(
             EngineConfig config, PersistedState state, RandomGenerator random, long nowMs) {
-        core = new Core(StateFile.load(state, random, nowMs), config, random, nowMs);
+        core =
+                new Core(
+                        StateFile.load(state, random, nowMs),
+                        state.records(),
+                        config,
+                        random,
+                        nowMs);
         lastTickMs = nowMs;
         this.state = new ClusterState(core);
         var headers = new HeaderComposer(core, this.state);
@@ -71,13 +80,16 @@ public final class ClusterEngine {
         epochs = new Epochs(core, lease, heartbeats);
         strayKeys = new StrayKeys(core);
         imports = new UnfinishedImports(core, epochs, heartbeats);
-        recovery = new Recovery(core, headers, heartbeats, lease);
+        lossless = new LosslessMode(core, headers, lease, roles, epochs);
+        recovery = new Recovery(core, headers, heartbeats, lease, lossless.terms);
         var ownership = new SlotOwnership(core, headers, roles, epochs, lease, strayKeys);
         failures = new FailureDetection(core, links, heartbeats, headers, lease);
         var gossip = new GossipRules(core, failures, membership);
-        election = new FailoverElection(core, headers, heartbeats, manualFailover, roles);
+        election =
+                new FailoverElection(
+                        core, headers, heartbeats, manualFailover, roles, lossless.terms);
         replicaMigration = new ReplicaMigration(core, this.state, roles);
-        var voting = new Voting(core, headers, grants, lease, ownership);
+        var voting = new Voting(core, headers, grants, lease, ownership, lossless.exchange);
         slotCommands = new SlotCommands(core, epochs, roles, heartbeats);
         adminCommands =
                 new AdminCommands(
@@ -106,8 +118,9 @@ public final class ClusterEngine {
                         lease,
                         voting,
                         election,
-                        manualFailover);
-        views = new ViewBuilder(core, this.state, lease, manualFailover);
+                        manualFailover,
+                        lossless.exchange);
+        views = new ViewBuilder(core, this.state, lease, manualFailover, lossless);
         core.myself().set(NodeFlags.LIGHT_PUBLISH);
         adminCommands.configured(config);
     }
@@ -153,6 +166,7 @@ public final class ClusterEngine {
             case Event.PublishRequested publish ->
                     publisher.publish(publish.sharded(), publish.body());
             case Event.HostReported(HostStatus status, long _) -> hostReported(status);
+            case Event.InSyncReported(InSyncStatus status, long _) -> core.inSync = status;
             case Event.WritesPaused(long offset, long _) -> {
                 core.status = core.status.withOffset(offset);
                 manualFailover.writesPaused(links);
@@ -236,6 +250,10 @@ public final class ClusterEngine {
     }
 
     private CommandResult run(ClusterCommand command) {
+        CommandResult refusal = LosslessRefusals.of(command, core);
+        if (refusal != null) {
+            return refusal;
+        }
         return switch (command) {
             case ClusterCommand.Meet meet -> adminCommands.meet(meet);
             case ClusterCommand.AddSlots add -> slotCommands.addSlots(add);
@@ -247,6 +265,13 @@ public final class ClusterEngine {
             case ClusterCommand.SetSlotNode set -> slotCommands.assign(set);
             case ClusterCommand.TakeSlots take -> slotCommands.take(take);
             case ClusterCommand.KeepSlots keep -> slotCommands.keep(keep);
+            case ClusterCommand.OfferSlots offer -> lossless.transfers.offer(offer);
+            case ClusterCommand.GiveSlots give -> lossless.transfers.give(give);
+            case ClusterCommand.WithdrawSlots withdraw -> lossless.transfers.withdraw(withdraw);
+            case ClusterCommand.PrepareSlots prepare -> lossless.transfers.prepare(prepare);
+            case ClusterCommand.SetDurability set -> lossless.modeSwitch.set(set);
+            case ClusterCommand.ReleaseNode release -> lossless.release(release);
+            case ClusterCommand.AcceptLoss _ -> lossless.acceptLoss();
             case ClusterCommand.BumpEpoch _ -> adminCommands.bumpEpoch();
             case ClusterCommand.SetConfigEpoch set -> adminCommands.setConfigEpoch(set);
             case ClusterCommand.Forget forget -> adminCommands.forget(forget);
@@ -259,10 +284,11 @@ public final class ClusterEngine {
         };
     }
 
-    /// Does what every step ends with: the election, the lease, the recovery, the cluster state,
+    /// Does what every step ends with: the election, the term, the lease, the recovery, the record, the cluster state,
     /// and the save and the view if they are due.
     private List<Effect> settle() {
         election.step();
+        lossless.terms.step();
         lease.settle();
         if (lease.needsNewEpoch()) {
             epochs.outbidReplicas();
@@ -270,11 +296,14 @@ public final class ClusterEngine {
         if (started) {
             recovery.step();
         }
+        lossless.changeRecord();
         state.evaluateIfNeeded(lease.isAwaited());
         core.outbox.saveWhatIsDue(core.nowMs);
         Effect.Persist persist =
                 core.outbox.wantsSave()
-                        ? new Effect.Persist(StateFile.save(core.table), core.outbox.wantsSync())
+                        ? new Effect.Persist(
+                                StateFile.save(core.table, core.records.all()),
+                                core.outbox.wantsSync())
                         : null;
         Effect.PublishView view =
                 core.outbox.wantsView() ? new Effect.PublishView(views.build()) : null;
@@ -284,6 +313,9 @@ public final class ClusterEngine {
     private boolean onlyLosesSlots(ClusterView view) {
         SlotSet before = shownSlots;
         shownSlots = view.me().slots();
-        return before.containsAll(shownSlots) && !before.equals(shownSlots);
+        // A change of lossless mode must be on disk before the data node sees it.
+        boolean sameRecord = shownSerial == view.inSync().serial();
+        shownSerial = view.inSync().serial();
+        return sameRecord && before.containsAll(shownSlots) && !before.equals(shownSlots);
     }
 }

@@ -68,7 +68,7 @@ final class ClusterState {
             minorityAtMs = core.nowMs;
         }
         boolean primary = core.myself().isPrimary();
-        if (primary && !health.ok()) {
+        if (primary && (!health.ok() || core.recovering)) {
             if (core.nowMs - core.startedMs < core.config.writableDelayMs()) {
                 reason = Reason.STARTING;
             } else if (core.recovering && reason != Reason.MINORITY) {

@@ -2,7 +2,10 @@
 package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.HistoryStamp;
+import dev.dunlin.clusterbus.model.KeptRecord;
+import dev.dunlin.clusterbus.model.Member;
 import dev.dunlin.clusterbus.model.NodeId;
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /// What all rules share: the table, the outbox, the time of this step, the settings and the seeded
@@ -10,23 +13,31 @@ import java.util.random.RandomGenerator;
 final class Core {
     final ClusterTable table;
     final Outbox outbox = new Outbox();
+    final RecordStore records;
     final RandomGenerator random;
     final long startedMs;
     EngineConfig config;
     long nowMs;
     HostStatus status = HostStatus.primary(0);
+    InSyncStatus inSync = InSyncStatus.UNKNOWN;
 
     /// Whether the cluster state has to be recomputed at the end of this step.
     boolean stateStale = true;
 
-    /// Whether this is a restarted primary that must not serve yet; see [Recovery].
+    /// Whether this is a primary that has restarted or lost its term, and must not serve yet; see [Recovery].
     boolean recovering;
 
     /// Whether it has found a replica with newer data, and has declared itself failed.
     boolean steppingDown;
 
-    Core(ClusterTable table, EngineConfig config, RandomGenerator random, long nowMs) {
+    Core(
+            ClusterTable table,
+            List<KeptRecord> kept,
+            EngineConfig config,
+            RandomGenerator random,
+            long nowMs) {
         this.table = table;
+        this.records = new RecordStore(this, kept);
         this.config = config;
         this.random = random;
         this.nowMs = nowMs;
@@ -35,6 +46,10 @@ final class Core {
 
     Node myself() {
         return table.myself();
+    }
+
+    Member asMember() {
+        return new Member(myself().id(), inSync.incarnation());
     }
 
     /// Call this when slots were bound to another node, or when it changed which nodes can serve

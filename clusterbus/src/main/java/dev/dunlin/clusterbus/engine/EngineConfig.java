@@ -94,6 +94,12 @@ public record EngineConfig(
         return nodeTimeoutMs + pingIntervalMs;
     }
 
+    /// How long a member of an in-sync set may hold up a commit without progress. It is shorter than a lease, because the data node
+    /// measures it only ten times a second.
+    long lagMs() {
+        return Math.max(1, leaseMs * 3 / 4);
+    }
+
     /// How long a handshake may take. Redis allows at least a second, but six nodes that start at
     /// once on a small machine can be busy for longer than that. If only one side finishes the
     /// handshake, nothing introduces the two nodes to each other again.

@@ -56,6 +56,9 @@ public sealed interface Event {
     /// during a manual failover.
     record HostReported(HostStatus status, long nowMs) implements Event {}
 
+    /// The state of lossless mode. Due before the first tick, with every tick, and at once when the incarnation changes.
+    record InSyncReported(InSyncStatus status, long nowMs) implements Event {}
+
     /// Writes are paused, as asked for with [Effect.PauseWrites], and the replication offset stays
     /// at `offset`.
     record WritesPaused(long offset, long nowMs) implements Event {}

@@ -3,9 +3,11 @@ package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
 import dev.dunlin.clusterbus.wire.MessageFlags;
+import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +51,9 @@ final class FailoverElection {
     private enum Phase {
         IDLE,
         SCHEDULED,
-        REQUESTED
+        REQUESTED,
+        /// The votes are there. In lossless mode, the keepers have yet to agree.
+        VOTED
     }
 
     /// How this replica compares with its siblings.
@@ -64,6 +68,7 @@ final class FailoverElection {
     private final Heartbeats heartbeats;
     private final ManualFailover manualFailover;
     private final Roles roles;
+    private final Terms terms;
     private final CatchUp catchUp = new CatchUp();
 
     private Phase phase = Phase.IDLE;
@@ -106,12 +111,14 @@ final class FailoverElection {
             HeaderComposer headers,
             Heartbeats heartbeats,
             ManualFailover manualFailover,
-            Roles roles) {
+            Roles roles,
+            Terms terms) {
         this.core = core;
         this.headers = headers;
         this.heartbeats = heartbeats;
         this.manualFailover = manualFailover;
         this.roles = roles;
+        this.terms = terms;
         this.followed = core.myself().primary;
     }
 
@@ -134,7 +141,7 @@ final class FailoverElection {
         if (!mayFailOver(primary, manualNow) || (phase != Phase.IDLE && manual != manualNow)) {
             reset();
             incumbent = primary;
-            if (!manualNow) {
+            if (!manualNow || core.records.isExcluded()) {
                 return;
             }
         }
@@ -150,6 +157,9 @@ final class FailoverElection {
         }
         if (phase == Phase.REQUESTED) {
             count();
+        } else if (phase == Phase.VOTED && (!isInTime() || !terms.isClaiming())) {
+            terms.withdraw(Terms.Purpose.ELECTION);
+            expire(core.nowMs);
         }
     }
 
@@ -171,6 +181,7 @@ final class FailoverElection {
     }
 
     private void reset() {
+        terms.withdraw(Terms.Purpose.ELECTION);
         phase = Phase.IDLE;
         incumbent = null;
         manual = false;
@@ -181,8 +192,17 @@ final class FailoverElection {
     }
 
     private boolean mayFailOver(Node primary, boolean manualNow) {
+        if (core.records.isExcluded()) {
+            return false;
+        }
         if (manualNow) {
             return true;
+        }
+        if (core.records.isMember()) {
+            // A member has every committed write, however old its data is.
+            return primary.isFailed()
+                    && !core.myself().has(NodeFlags.NO_FAILOVER)
+                    && (primary.nominatedUs || !isJustBack());
         }
         return primary.isFailed()
                 && !core.myself().has(NodeFlags.NO_FAILOVER)
@@ -264,7 +284,9 @@ final class FailoverElection {
         int ahead = 0;
         boolean proven = true;
         for (Node sibling : primary.replicas) {
-            if (sibling.isMyself() || sibling.has(NodeFlags.NO_FAILOVER | NodeFlags.FAIL)) {
+            if (sibling.isMyself()
+                    || sibling.has(NodeFlags.NO_FAILOVER | NodeFlags.FAIL)
+                    || (core.records.isLossless() && !sibling.isInSync)) {
                 continue;
             }
             if (isAhead(sibling.position(), sibling.id(), core.position(), myself.id())) {
@@ -407,15 +429,32 @@ final class FailoverElection {
         // Check the time first: votes that waited in a socket while we were frozen no longer count.
         // Votes that are late because of slow disks do, because their voters are still bound by
         // them.
-        boolean inTime = core.nowMs - decidedMs <= core.config.electionTimeoutMs();
-        if (inTime && votes.size() >= core.table.quorum()) {
-            long won = epoch;
-            core.info("failover won epoch=" + won + " votes=" + votes.size());
-            reset();
-            roles.promote(won);
+        if (isInTime() && votes.size() >= core.table.quorum()) {
+            core.info("failover won epoch=" + epoch + " votes=" + votes.size());
+            if (core.records.mine() == null) {
+                promote(null);
+            } else {
+                phase = Phase.VOTED;
+                // Unless the failover is forced, the voters have waited for the end of the
+                // primary's lease.
+                NodeId replaced = manual || incumbent == null ? null : incumbent.id();
+                terms.claim(
+                        new Terms.Claim(
+                                Terms.Purpose.ELECTION, replaced, List.of(), this::promote));
+            }
         } else if (core.nowMs - requestedMs > voteTimeoutMs) {
             expire(requestedMs);
         }
+    }
+
+    private boolean isInTime() {
+        return core.nowMs - decidedMs <= core.config.electionTimeoutMs();
+    }
+
+    private void promote(@Nullable ShardRecord record) {
+        long won = epoch;
+        reset();
+        roles.promote(won, record);
     }
 
     private long retryMs() {

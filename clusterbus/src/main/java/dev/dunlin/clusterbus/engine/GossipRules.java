@@ -132,7 +132,9 @@ final class GossipRules {
             sender.touch();
             core.outbox.save();
         }
-        if (sender == myself.primary && !myself.shardId.equals(shardId)) {
+        if (sender == myself.primary
+                && !myself.shardId.equals(shardId)
+                && !core.records.bindsUs()) {
             myself.shardId = shardId;
             myself.touch();
             core.outbox.save();
@@ -147,6 +149,7 @@ final class GossipRules {
                 || node == sender
                 || node.isMyself()
                 || node == core.myself().primary
+                || core.records.needing(node.id()) != null
                 || forgotten.ttlSeconds() <= 0) {
             return;
         }

@@ -34,6 +34,8 @@ final class HeaderComposer {
         int messageFlags =
                 MessageFlags.EXT_DATA
                         | MessageFlags.SHORT_LEASE
+                        | MessageFlags.KEEPER
+                        | (core.records.isMember() ? MessageFlags.IN_SYNC : 0)
                         | (paused ? MessageFlags.PAUSED : 0)
                         | (core.recovering ? MessageFlags.RECOVERING : 0);
         return new BusHeader(

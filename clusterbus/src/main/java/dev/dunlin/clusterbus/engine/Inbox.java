@@ -8,6 +8,7 @@ import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.FailoverAuthAck;
 import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
+import dev.dunlin.clusterbus.wire.KeeperMessage;
 import dev.dunlin.clusterbus.wire.LightPublish;
 import dev.dunlin.clusterbus.wire.Meet;
 import dev.dunlin.clusterbus.wire.MessageFlags;
@@ -41,6 +42,7 @@ final class Inbox {
     private final Voting voting;
     private final FailoverElection election;
     private final ManualFailover manualFailover;
+    private final RecordExchange exchange;
 
     Inbox(
             Core core,
@@ -57,7 +59,8 @@ final class Inbox {
             WriteLease lease,
             Voting voting,
             FailoverElection election,
-            ManualFailover manualFailover) {
+            ManualFailover manualFailover,
+            RecordExchange exchange) {
         this.core = core;
         this.links = links;
         this.heartbeats = heartbeats;
@@ -73,6 +76,7 @@ final class Inbox {
         this.voting = voting;
         this.election = election;
         this.manualFailover = manualFailover;
+        this.exchange = exchange;
     }
 
     void received(LinkId linkId, BusMessage message) {
@@ -155,6 +159,11 @@ final class Inbox {
                     ownership.updateReceived(update.node(), update.configEpoch(), update.slots());
                 }
             }
+            case KeeperMessage keeper -> {
+                if (sender != null) {
+                    exchange.received(link, sender, keeper);
+                }
+            }
             case Unknown _ -> {}
         }
     }
@@ -193,6 +202,8 @@ final class Inbox {
     private void headerEffects(Node sender, BusHeader header) {
         sender.dataReceivedMs = core.nowMs;
         sender.shortLease = header.messageFlags().has(MessageFlags.SHORT_LEASE);
+        sender.isKeeperCapable = header.messageFlags().has(MessageFlags.KEEPER);
+        sender.isInSync = header.messageFlags().has(MessageFlags.IN_SYNC);
         if (header.messageFlags().hasExtData()) {
             sender.set(NodeFlags.EXTENSIONS_SUPPORTED);
         }

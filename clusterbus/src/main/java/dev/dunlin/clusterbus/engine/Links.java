@@ -99,6 +99,7 @@ final class Links {
             return;
         }
         node.refusedConnects = 0;
+        node.confirmedRecord = null;
         long outstandingMs = node.pingSentMs;
         heartbeats.ping(node);
         if (outstandingMs != 0) {

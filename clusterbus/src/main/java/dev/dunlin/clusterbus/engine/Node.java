@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.HistoryStamp;
+import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
@@ -123,6 +124,17 @@ final class Node implements Comparable<Node> {
 
     /// Whether its last message said that it has the short lease; see [EngineConfig#leaseMsOf].
     boolean shortLease;
+
+    /// Whether its last message said that it can be a keeper.
+    boolean isKeeperCapable;
+
+    /// Whether its last message said that it is in the in-sync set of its shard.
+    boolean isInSync;
+
+    /// What we last sent it about the record of our shard, and what it has answered since we connected.
+    @Nullable KeptRecord sentRecord;
+
+    @Nullable KeptRecord confirmedRecord;
 
     /// When we last sent it a PING.
     long lastPingMs;

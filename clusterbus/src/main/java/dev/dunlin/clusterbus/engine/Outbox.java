@@ -8,6 +8,7 @@ import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.FailoverAuthAck;
 import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
+import dev.dunlin.clusterbus.wire.KeeperMessage;
 import dev.dunlin.clusterbus.wire.LightPublish;
 import dev.dunlin.clusterbus.wire.Meet;
 import dev.dunlin.clusterbus.wire.MessageType;
@@ -115,7 +116,7 @@ final class Outbox {
         if (link == null || !link.open || muted) {
             return false;
         }
-        sent[typeOf(message)]++;
+        count(sent, message);
         links.add(new Effect.Send(link.id, message));
         return true;
     }
@@ -138,9 +139,14 @@ final class Outbox {
     }
 
     void countReceived(BusMessage message) {
+        count(received, message);
+    }
+
+    /// Only the types that Redis defines are counted.
+    private static void count(long[] counts, BusMessage message) {
         int type = typeOf(message);
-        if (type < received.length) {
-            received[type]++;
+        if (type < counts.length) {
+            counts[type]++;
         }
     }
 
@@ -211,6 +217,7 @@ final class Outbox {
             case FailoverAuthAck _ -> MessageType.FAILOVER_AUTH_ACK.code();
             case Update _ -> MessageType.UPDATE.code();
             case MfStart _ -> MessageType.MFSTART.code();
+            case KeeperMessage _ -> KeeperMessage.TYPE;
             case Unknown unknown -> unknown.type();
         };
     }

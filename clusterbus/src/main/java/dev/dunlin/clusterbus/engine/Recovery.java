@@ -2,10 +2,13 @@
 package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.NodeFlags;
+import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.MessageFlags;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Decides whether a primary that has restarted keeps its slots (ADR 32).
 ///
@@ -14,6 +17,9 @@ import java.util.List;
 /// ahead, the primary declares itself failed, and an ordinary election follows. Once it has heard
 /// from all, it nominates the replica with the newest data, which then runs for election even if it
 /// has restarted too.
+///
+/// In lossless mode the primary must also win a term, and so must one that has lost its term. It compares its data only with
+/// members of the in-sync set, to avoid a full sync. If it is not a member itself, it declares itself failed.
 ///
 /// Legal transitions: `recovering -> primary` when no replica is ahead; `recovering -> replica` by
 /// losing its slots.
@@ -29,6 +35,10 @@ final class Recovery {
     private final HeaderComposer headers;
     private final Heartbeats heartbeats;
     private final WriteLease lease;
+    private final Terms terms;
+
+    /// When this node last was a replica, held a term, or needed none.
+    private long settledMs;
 
     /// Whether this node has declared itself failed, and when it does so next.
     private boolean declared;
@@ -36,27 +46,47 @@ final class Recovery {
     private long declareMs;
     private long loggedMs;
 
-    Recovery(Core core, HeaderComposer headers, Heartbeats heartbeats, WriteLease lease) {
+    Recovery(
+            Core core,
+            HeaderComposer headers,
+            Heartbeats heartbeats,
+            WriteLease lease,
+            Terms terms) {
         this.core = core;
         this.headers = headers;
         this.heartbeats = heartbeats;
         this.lease = lease;
+        this.terms = terms;
+        this.settledMs = core.nowMs;
         this.loggedMs = core.nowMs;
-        core.recovering = core.myself().isVoter() && core.table.size() > 1;
+        core.recovering =
+                hasShardToLead() && (core.table.size() > 1 || core.records.mine() != null);
     }
 
     /// Does what is due. Called at the end of every step of the engine.
     void step() {
+        beginIfTermIsLost();
         if (!core.recovering || core.outbox.muted()) {
             return;
         }
-        if (!core.myself().isVoter()) {
+        if (!hasShardToLead()) {
             end();
+            return;
+        }
+        if (terms.held() != null) {
+            resume();
+            return;
+        }
+        if (core.records.isExcluded()) {
+            core.steppingDown = !terms.isClaiming();
+            if (core.steppingDown) {
+                stepDown(null, false);
+            }
             return;
         }
         Node newest = null;
         Node awaited = null;
-        List<Node> members = core.table.shardPeers();
+        List<Node> members = peers();
         for (Node member : members) {
             if (isAhead(member)
                     && !member.has(NodeFlags.PFAIL | NodeFlags.FAIL)
@@ -71,11 +101,41 @@ final class Recovery {
             stepDown(newest, awaited == null);
         } else if (awaited != null) {
             logWait(awaited);
+        } else if (core.records.mine() != null) {
+            terms.claim(new Terms.Claim(Terms.Purpose.RESUMPTION, null, List.of(), _ -> {}));
+            logWaitForKeepers();
         } else if (!members.isEmpty()
                 || core.nowMs - core.startedMs >= core.config.writableDelayMs()) {
             // nodes.conf may be older than the first replica, which gets this long to show up.
             resume();
         }
+    }
+
+    private boolean hasShardToLead() {
+        return core.myself().isVoter()
+                || (core.myself().isPrimary() && core.records.mine() != null);
+    }
+
+    /// A primary that hands its shard over has no term for a moment. Its clients wait for that long, and get no error.
+    private void beginIfTermIsLost() {
+        if (core.myself().isReplica() || terms.held() != null || !core.records.isLossless()) {
+            settledMs = core.nowMs;
+        } else if (!core.recovering && core.nowMs - settledMs >= core.config.leaseMs()) {
+            core.recovering = true;
+            declared = false;
+            core.topologyChanged();
+        }
+    }
+
+    /// {@return the nodes whose data may be newer than ours and that could take over}
+    private List<Node> peers() {
+        ShardRecord record = core.records.mine();
+        List<Node> peers = core.table.shardPeers();
+        if (record != null && record.lossless()) {
+            peers.removeIf(peer ->
+                    !record.hasMember(peer.id()) || (peer.answeredMs != 0 && !peer.isInSync));
+        }
+        return peers;
     }
 
     /// A replica that has not noticed the end of its link may have applied more than it reports. A
@@ -105,13 +165,14 @@ final class Recovery {
         boolean willStand = isAhead(member) && member.history != null;
         long sinceMs = willStand ? member.answeredMs : core.startedMs;
         return core.nowMs - sinceMs
-                > core.config.nodeTimeoutMs() * (member.isGone() ? 1 : SILENT_TIMEOUTS);
+                > core.config.nodeTimeoutMs()
+                        * (member.isGone() || core.records.isLossless() ? 1 : SILENT_TIMEOUTS);
     }
 
     /// Is repeated, because messages get lost, and other servers clear the failure of a node that
     /// answers. The replicas are notified last: a voter that gets the vote request first is still
     /// bound by the lease that it has confirmed.
-    private void stepDown(Node newest, boolean nominate) {
+    private void stepDown(@Nullable Node newest, boolean nominate) {
         if (core.nowMs < declareMs || (!declared && linkedVoters() < core.table.quorum())) {
             return;
         }
@@ -141,7 +202,22 @@ final class Recovery {
                 .count();
     }
 
-    private void logStepDown(Node newest) {
+    private void logWaitForKeepers() {
+        if (isLogDue()) {
+            core.warn(
+                    "not serving until a majority of the primaries and of the shard's keepers answers");
+        }
+    }
+
+    private void logStepDown(@Nullable Node newest) {
+        if (newest == null) {
+            ShardRecord record = Objects.requireNonNull(core.records.mine());
+            core.warn(
+                    "not in the in-sync set, so not serving until a member takes over members="
+                            + record.members()
+                            + "; if all members are lost, send CLUSTER DURABILITY ACCEPT-LOSS to the node with the newest data");
+            return;
+        }
         String remedy =
                 newest.has(NodeFlags.NO_FAILOVER)
                         ? "; it has cluster-replica-no-failover, so send it CLUSTER FAILOVER FORCE"
@@ -177,7 +253,7 @@ final class Recovery {
     }
 
     private void resume() {
-        for (Node member : core.table.shardPeers()) {
+        for (Node member : core.records.isLossless() ? List.<Node>of() : peers()) {
             if (isAhead(member) || !hasAnswered(member)) {
                 core.warn(
                         "serving again without a node that may have newer data node="
@@ -191,6 +267,7 @@ final class Recovery {
 
     private void end() {
         core.recovering = false;
+        declared = false;
         core.steppingDown = false;
         core.topologyChanged();
         if (core.myself().isPrimary()) {

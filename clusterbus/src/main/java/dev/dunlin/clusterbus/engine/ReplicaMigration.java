@@ -52,7 +52,10 @@ final class ReplicaMigration {
     private @Nullable Node decide() {
         Node myself = core.myself();
         Node primary = myself.primary;
-        if (primary == null || !core.config.allowReplicaMigration() || !state.ok()) {
+        if (primary == null
+                || !core.config.allowReplicaMigration()
+                || !state.ok()
+                || core.records.mine() != null) {
             return null;
         }
         int most = 0;

@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.NodeFlags;
+import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,9 @@ final class Roles {
 
     /// Takes the place of our primary: role, slots and epoch. All this is on disk before other
     /// nodes are notified.
-    void promote(long epoch) {
+    ///
+    /// @param record the record that we have just written, or null in an asynchronous shard
+    void promote(long epoch, @Nullable ShardRecord record) {
         Node myself = core.myself();
         Node failed = myself.primary;
         myself.configEpoch = Math.max(myself.configEpoch, epoch);
@@ -34,7 +37,9 @@ final class Roles {
         // If we once voted for our own replacement, that vote is settled,
         // or we could not have been elected.
         myself.settleVote();
-        if (failed != null) {
+        if (record != null && record.lossless()) {
+            RecordSlots.inherited(record, failed).forEach(slot -> core.table.bind(slot, myself));
+        } else if (failed != null) {
             failed.slots().forEach(slot -> core.table.bind(slot, myself));
         }
         core.outbox.host(new Effect.PromoteSelf(core.newStamp()));
@@ -176,7 +181,10 @@ final class Roles {
             return;
         }
         Node grandPrimary = primary.primary;
-        if (grandPrimary != null && grandPrimary != myself && grandPrimary.isPrimary()) {
+        if (grandPrimary != null
+                && grandPrimary != myself
+                && grandPrimary.isPrimary()
+                && (!core.records.bindsUs() || grandPrimary.shardId.equals(myself.shardId))) {
             replicate(grandPrimary);
         }
     }

@@ -178,6 +178,16 @@ final class SlotOwnership {
             Node claimant, long epoch, Node head, SlotSet lost, boolean wasReplica) {
         Node myself = core.myself();
         boolean sameShard = ClusterTable.sameShard(claimant, myself);
+        if (core.records.isLossless()) {
+            // A lossless shard has one primary, and never follows another shard. RecordSlots
+            // deletes the keys of slots that have left.
+            if (claimant.shardId.equals(myself.shardId)
+                    && claimant != head
+                    && (!lost.isEmpty() || head.configEpoch < epoch)) {
+                roles.replicate(claimant, false);
+            }
+            return;
+        }
         boolean followWinner =
                 !lost.isEmpty()
                         && head.slotCount() == 0

@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.OpenSlot;
@@ -38,7 +39,7 @@ final class StateFile {
         return new PersistedState(0, 0, List.of(myself), List.of());
     }
 
-    static PersistedState save(ClusterTable table) {
+    static PersistedState save(ClusterTable table, List<KeptRecord> records) {
         var nodes = new ArrayList<PersistedNode>(table.size());
         for (Node node : table.nodes()) {
             if (node.inHandshake()) {
@@ -64,7 +65,8 @@ final class StateFile {
         table.importing.forEach(
                 (slot, node) -> openSlots.add(new OpenSlot.Importing(slot, node.id())));
         openSlots.sort(java.util.Comparator.comparingInt(OpenSlot::slot));
-        return new PersistedState(table.currentEpoch(), table.lastVoteEpoch(), nodes, openSlots);
+        return new PersistedState(
+                table.currentEpoch(), table.lastVoteEpoch(), nodes, openSlots, records);
     }
 
     /// Rebuilds the table. All timers restart now, so nothing that was outstanding before counts

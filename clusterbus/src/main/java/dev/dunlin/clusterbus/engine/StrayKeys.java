@@ -87,7 +87,10 @@ final class StrayKeys {
             if (owner == myself || core.table.importing.containsKey(slot)) {
                 continue;
             }
-            if (owner == null && newCluster) {
+            if (core.records.isLossless()) {
+                // The data node deletes only keys that the record does not keep.
+                stale.add(slot);
+            } else if (owner == null && newCluster) {
                 core.table.bind(slot, myself);
                 changed();
             } else if (owner == null || unsynced || lost.contains(slot)) {

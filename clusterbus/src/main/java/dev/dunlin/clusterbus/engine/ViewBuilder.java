@@ -18,14 +18,21 @@ final class ViewBuilder {
     private final ClusterState state;
     private final WriteLease lease;
     private final ManualFailover manualFailover;
+    private final LosslessMode lossless;
     private SortedMap<NodeId, NodeView> nodes = Collections.emptySortedMap();
     private long timesAtMs;
 
-    ViewBuilder(Core core, ClusterState state, WriteLease lease, ManualFailover manualFailover) {
+    ViewBuilder(
+            Core core,
+            ClusterState state,
+            WriteLease lease,
+            ManualFailover manualFailover,
+            LosslessMode lossless) {
         this.core = core;
         this.state = state;
         this.lease = lease;
         this.manualFailover = manualFailover;
+        this.lossless = lossless;
     }
 
     /// {@return whether times and offsets are due for a refresh}
@@ -59,7 +66,8 @@ final class ViewBuilder {
                 core.table.currentEpoch(),
                 lease.view(),
                 manualFailover.writesPausedUntilMs(),
-                core.outbox.counts());
+                core.outbox.counts(),
+                lossless.view());
     }
 
     private boolean nodesStale() {

@@ -19,22 +19,32 @@ final class Voting {
     private final LeaseGrants grants;
     private final WriteLease lease;
     private final SlotOwnership ownership;
+    private final RecordExchange exchange;
 
     Voting(
             Core core,
             HeaderComposer headers,
             LeaseGrants grants,
             WriteLease lease,
-            SlotOwnership ownership) {
+            SlotOwnership ownership,
+            RecordExchange exchange) {
         this.core = core;
         this.headers = headers;
         this.grants = grants;
         this.lease = lease;
         this.ownership = ownership;
+        this.exchange = exchange;
     }
 
     void requested(Node candidate, BusHeader header) {
         Node primary = candidate.isReplica() ? candidate.primary : null;
+        if (primary != null && core.records.losslessOf(primary) != null && !candidate.isInSync) {
+            // It may not know that its shard is lossless, or we may have missed that the mode was
+            // switched off.
+            core.debug("failover vote denied candidate=" + candidate.id() + " reason=NOT_IN_SYNC");
+            exchange.tell(candidate, primary.shardId);
+            return;
+        }
         boolean forced = header.messageFlags().isForceAck();
         Node newerOwner = ownership.newerOwner(header.slots(), null, header.configEpoch());
         if (newerOwner == null && primary != null && header.slots().isEmpty()) {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param lease until when this node may serve as a primary
 /// @param writesPausedUntilMs end of the pause for a manual failover, 0 when there is none
 /// @param messages bus messages counted by type
+/// @param inSync the state of lossless mode in this node's shard
 public record ClusterView(
         long asOfMs,
         NodeId myself,
@@ -33,7 +34,8 @@ public record ClusterView(
         long currentEpoch,
         WriteLeaseView lease,
         long writesPausedUntilMs,
-        MessageCounts messages) {
+        MessageCounts messages,
+        InSyncView inSync) {
     /// {@return this node}
     public NodeView me() {
         NodeView me = nodes.get(myself);

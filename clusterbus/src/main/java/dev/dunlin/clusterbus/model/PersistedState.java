@@ -8,14 +8,26 @@ import java.util.List;
 /// @param nodes one per known node except those in handshake, in no particular order; exactly one
 ///     of them is this node
 /// @param openSlots this node's migrating and importing marks, ascending by slot
+/// @param records what this node stores about lossless shards, ascending by shard
 public record PersistedState(
         long currentEpoch,
         long lastVoteEpoch,
         List<PersistedNode> nodes,
-        List<OpenSlot> openSlots) {
+        List<OpenSlot> openSlots,
+        List<KeptRecord> records) {
     public PersistedState {
         nodes = List.copyOf(nodes);
         openSlots = List.copyOf(openSlots);
+        records = List.copyOf(records);
+    }
+
+    /// The state of a node that has never heard of a lossless shard.
+    public PersistedState(
+            long currentEpoch,
+            long lastVoteEpoch,
+            List<PersistedNode> nodes,
+            List<OpenSlot> openSlots) {
+        this(currentEpoch, lastVoteEpoch, nodes, openSlots, List.of());
     }
 
     /// {@return the line of the node that wrote the file}

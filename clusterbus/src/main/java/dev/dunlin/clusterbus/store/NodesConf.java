@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.store;
 
+import dev.dunlin.clusterbus.model.KeptRecord;
+import dev.dunlin.clusterbus.model.KeptRecordText;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.OpenSlot;
 import dev.dunlin.clusterbus.model.PersistedNode;
@@ -12,6 +14,7 @@ import java.util.stream.Collectors;
 ///
 /// ```
 /// <id> <ip:port@busPort,[hostname][,name=value]*> <flags> <primary|-> <ping-sent> <pong-received> <epoch> <link> [slot ...]
+/// record shard=<id> promised=4 ...       one for each lossless shard; see KeptRecordText
 /// vars currentEpoch 6 lastVoteEpoch 5
 /// ```
 ///
@@ -30,6 +33,7 @@ public final class NodesConf {
     static final String CLIENT_IPV4 = "client-ipv4";
     static final String CLIENT_IPV6 = "client-ipv6";
 
+    static final String RECORD = "record";
     static final String VARS = "vars";
     static final String CURRENT_EPOCH = "currentEpoch";
     static final String LAST_VOTE_EPOCH = "lastVoteEpoch";
@@ -56,6 +60,9 @@ public final class NodesConf {
                 }
             }
             text.append('\n');
+        }
+        for (KeptRecord kept : state.records()) {
+            text.append(RECORD).append(' ').append(KeptRecordText.format(kept)).append('\n');
         }
         text.append(VARS).append(' ');
         text.append(CURRENT_EPOCH).append(' ').append(state.currentEpoch()).append(' ');

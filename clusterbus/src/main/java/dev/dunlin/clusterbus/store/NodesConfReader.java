@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.store;
 
+import dev.dunlin.clusterbus.model.KeptRecord;
+import dev.dunlin.clusterbus.model.KeptRecordText;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
@@ -12,6 +14,7 @@ import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +31,7 @@ final class NodesConfReader {
 
     private final List<PersistedNode> nodes = new ArrayList<>();
     private final TreeMap<Integer, OpenSlot> openSlots = new TreeMap<>();
+    private final List<KeptRecord> records = new ArrayList<>();
     private final Set<NodeId> seen = new HashSet<>();
     private final SlotSet.Builder taken = SlotSet.builder();
     private boolean myselfSeen;
@@ -50,6 +54,8 @@ final class NodesConfReader {
             }
             if (fields[0].equals(NodesConf.VARS)) {
                 readVars(fields);
+            } else if (fields[0].equals(NodesConf.RECORD)) {
+                readRecord(fields);
             } else {
                 readNode(fields);
             }
@@ -68,7 +74,18 @@ final class NodesConfReader {
                 Math.max(currentEpoch, highest),
                 lastVoteEpoch,
                 nodes,
-                List.copyOf(openSlots.values()));
+                List.copyOf(openSlots.values()),
+                records);
+    }
+
+    private void readRecord(String[] fields) throws NodesConfException {
+        try {
+            records.add(
+                    KeptRecordText.parse(
+                            String.join(" ", Arrays.copyOfRange(fields, 1, fields.length))));
+        } catch (IllegalArgumentException broken) {
+            throw error("invalid shard record: " + broken.getMessage());
+        }
     }
 
     private void readVars(String[] fields) throws NodesConfException {

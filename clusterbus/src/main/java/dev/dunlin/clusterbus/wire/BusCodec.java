@@ -120,6 +120,9 @@ public final class BusCodec {
         BusHeader header = HeaderCodec.read(frame, start);
         int body = start + HEADER_BYTES;
         int bodyBytes = length - HEADER_BYTES;
+        if (typeCode == KeeperMessage.TYPE) {
+            return received(KeeperCodec.read(frame, body, bodyBytes, header));
+        }
         MessageType type = MessageType.ofCode(typeCode);
         if (type == null) {
             return received(new Unknown(header, typeCode));
@@ -258,6 +261,10 @@ public final class BusCodec {
             }
             case MfStart(BusHeader header) ->
                     HeaderCodec.write(out, header, MessageType.MFSTART.code(), 0, 0);
+            case KeeperMessage keeper -> {
+                HeaderCodec.write(out, keeper.header(), KeeperMessage.TYPE, 0, 0);
+                KeeperCodec.write(out, keeper);
+            }
             case Unknown(BusHeader header, int type) -> HeaderCodec.write(out, header, type, 0, 0);
             case LightPublish(boolean sharded, PublishBody body) -> {
                 var type = sharded ? MessageType.PUBLISHSHARD : MessageType.PUBLISH;

@@ -13,6 +13,7 @@ public sealed interface BusMessage permits BusMessage.Headed, BusMessage.Light {
                     FailoverAuthAck,
                     Update,
                     MfStart,
+                    KeeperMessage,
                     Unknown {
         BusHeader header();
     }

@@ -32,7 +32,10 @@ public enum DecodeFailure {
     BAD_ADDRESS(false),
 
     /// Extensions that are not framed as they announce.
-    BAD_EXTENSION(false);
+    BAD_EXTENSION(false),
+
+    /// A message about a shard record whose body is not valid.
+    BAD_RECORD(false);
 
     private final boolean closesLink;
 

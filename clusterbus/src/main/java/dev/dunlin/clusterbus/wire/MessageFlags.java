@@ -13,6 +13,12 @@ public record MessageFlags(int bits) {
     /// The sender understands extensions, and may have attached some.
     public static final int EXT_DATA = 1 << 2;
 
+    /// The sender is in the in-sync set of a lossless shard, as far as it knows. Only Dunlin sets this bit.
+    public static final int IN_SYNC = 1 << 4;
+
+    /// The sender understands [KeeperMessage]. Only Dunlin sets this bit.
+    public static final int KEEPER = 1 << 5;
+
     /// The sender is a primary that has restarted and does not serve yet. Only Dunlin sets this
     /// bit.
     public static final int RECOVERING = 1 << 6;
@@ -24,7 +30,7 @@ public record MessageFlags(int bits) {
 
     /// Keeps only the bits that are defined here.
     public MessageFlags {
-        bits &= PAUSED | FORCE_ACK | EXT_DATA | RECOVERING | SHORT_LEASE;
+        bits &= PAUSED | FORCE_ACK | EXT_DATA | IN_SYNC | KEEPER | RECOVERING | SHORT_LEASE;
     }
 
     public boolean has(int mask) {

@@ -287,6 +287,9 @@ final class ClusterInvariants {
                             .toArray(SimNode[]::new));
             return;
         }
+        if (cluster.lossless.isOn) {
+            return;
+        }
         cluster.data.elected(node, primary);
         if (manualCandidates.contains(node.index)) {
             check(

@@ -45,7 +45,7 @@ final class DataInvariant {
 
     /// `node` answers clients for `slot`.
     void serves(SimNode node, int slot) {
-        if (cluster.invariants.disputed.contains(slot)) {
+        if (cluster.lossless.isOn || cluster.invariants.disputed.contains(slot)) {
             safe.remove(slot);
             return;
         }

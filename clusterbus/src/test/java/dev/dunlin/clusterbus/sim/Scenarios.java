@@ -24,7 +24,7 @@ final class Scenarios {
     private final SplittableRandom random;
     private final int shards;
 
-    private Scenarios(SimCluster cluster, SplittableRandom random, int shards) {
+    Scenarios(SimCluster cluster, SplittableRandom random, int shards) {
         this.cluster = cluster;
         this.random = random;
         this.shards = shards;
@@ -136,12 +136,12 @@ final class Scenarios {
         return cluster.traceHash();
     }
 
-    private SimNode any() {
+    SimNode any() {
         List<SimNode> members = cluster.nodes().stream().filter(node -> !node.retired).toList();
         return members.get(random.nextInt(members.size()));
     }
 
-    private int anySlot() {
+    int anySlot() {
         return DataSet.SLOTS.get(random.nextInt(DataSet.SLOTS.size()));
     }
 
@@ -219,7 +219,7 @@ final class Scenarios {
     }
 
     /// A process dies and is back before the others give it up.
-    private void dieBriefly(SimNode node) {
+    void dieBriefly(SimNode node) {
         if (!node.running()) {
             return;
         }
@@ -241,7 +241,7 @@ final class Scenarios {
     }
 
     /// CLUSTER FAILOVER, and the replica freezes at some step of it, often for longer than the primary pauses.
-    private void freezeCandidate(SimNode node) {
+    void freezeCandidate(SimNode node) {
         if (node.command(new ClusterCommand.Failover(FailoverMode.COORDINATED))
                 instanceof CommandResult.Ok) {
             cluster.runFor(random.nextInt(20));
@@ -300,7 +300,7 @@ final class Scenarios {
     }
 
     /// All nodes of a shard die, and start again one after the other, in any order. Others may die or take over in between.
-    private void loseShard() {
+    void loseShard() {
         SimNode primary = cluster.serving(random.nextInt(Slot.COUNT));
         if (primary != null) {
             loseShard(primary);
@@ -331,7 +331,7 @@ final class Scenarios {
     }
 
     /// Half of the time at once, otherwise with gaps in which the others may or may not notice.
-    private void inAnyOrder(List<SimNode> nodes, Consumer<SimNode> action) {
+    void inAnyOrder(List<SimNode> nodes, Consumer<SimNode> action) {
         boolean atOnce = random.nextBoolean();
         var left = new ArrayList<SimNode>(nodes);
         while (!left.isEmpty()) {
@@ -383,7 +383,7 @@ final class Scenarios {
         }
     }
 
-    private void addReplica() {
+    void addReplica() {
         if (cluster.nodes().size() > NODES_MAX) {
             return;
         }
@@ -426,7 +426,7 @@ final class Scenarios {
     }
 
     /// A forgotten node is started from its old directory, and cannot hear the nodes of its shard.
-    private void restartForgotten() {
+    void restartForgotten() {
         for (SimNode forgotten : cluster.nodes()) {
             if (forgotten.retired && !forgotten.running() && !forgotten.addressTaken) {
                 for (SimNode other : cluster.nodes()) {
@@ -441,7 +441,7 @@ final class Scenarios {
         }
     }
 
-    private void forgetRetired() {
+    void forgetRetired() {
         for (SimNode retired : cluster.nodes()) {
             for (SimNode node : cluster.nodes()) {
                 if (retired.retired && node.running() && node.view().node(retired.id()) != null) {
@@ -454,6 +454,15 @@ final class Scenarios {
     /// What an operator does after the faults: introduces nodes that do not know each other, forgets retired
     /// ones, ends unfinished slot moves.
     private void tidyUp() {
+        introduce();
+        cluster.runFor(3_000);
+        forgetRetired();
+        KeyMigration.fix(cluster);
+        cluster.runFor(3_000);
+        DataSet.SLOTS.stream().filter(cluster.invariants.disputed::contains).forEach(this::adopt);
+    }
+
+    void introduce() {
         SimNode first = null;
         for (SimNode node : cluster.nodes()) {
             if (node.running()) {
@@ -463,11 +472,6 @@ final class Scenarios {
                 }
             }
         }
-        cluster.runFor(3_000);
-        forgetRetired();
-        KeyMigration.fix(cluster);
-        cluster.runFor(3_000);
-        DataSet.SLOTS.stream().filter(cluster.invariants.disputed::contains).forEach(this::adopt);
     }
 
     /// `redis-cli --cluster fix` for a slot nobody claims: one node takes it.
@@ -489,7 +493,7 @@ final class Scenarios {
         }
     }
 
-    private void partition() {
+    void partition() {
         List<SimNode> left = new ArrayList<>();
         List<SimNode> right = new ArrayList<>();
         for (SimNode node : cluster.nodes()) {
@@ -506,7 +510,7 @@ final class Scenarios {
         }
     }
 
-    private void peace() {
+    void endFaults() {
         cluster.healAll();
         cluster.breakConnections(0);
         for (SimNode node : cluster.nodes()) {
@@ -520,6 +524,10 @@ final class Scenarios {
                 cluster.thaw(node);
             }
         }
+    }
+
+    private void peace() {
+        endFaults();
         tidyUp();
         cluster.runUntilAllAgree(60, TimeUnit.SECONDS);
         cluster.invariants.settleDisputes();

@@ -6,6 +6,8 @@ import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.clusterbus.model.KeptRecord;
+import dev.dunlin.clusterbus.model.KeptRecordText;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
@@ -13,6 +15,7 @@ import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.PersistedNode;
 import dev.dunlin.clusterbus.model.PersistedState;
 import dev.dunlin.clusterbus.model.ShardId;
+import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
@@ -42,6 +45,7 @@ public final class SimCluster {
     final SimNetwork network;
     final ClusterInvariants invariants;
     final DataInvariant data = new DataInvariant(this);
+    final LosslessInvariant lossless = new LosslessInvariant(this);
 
     /// Whole-slot migrations whose outcome not all nodes know yet.
     final List<SlotMigration> migrations = new ArrayList<>();
@@ -501,7 +505,7 @@ public final class SimCluster {
             NodeView me = node.view().me();
             text.append(
                     String.format(
-                            "n%d %s %s%s%s primary=%s epoch=%d current=%d slots=%s health=%s lease=%d serves=%s offset=%d%n",
+                            "n%d %s %s%s%s primary=%s epoch=%d current=%d slots=%s health=%s lease=%d serves=%s offset=%d%s%n",
                             node.index,
                             node.id().value().substring(0, 8),
                             me.flags(),
@@ -516,9 +520,20 @@ public final class SimCluster {
                             node.view().health().reason(),
                             node.view().lease().validUntilMs() - node.nowMs(),
                             node.serves(),
-                            node.offset()));
+                            node.offset(),
+                            describe(node.view().inSync().record(), node)));
         }
         return text.toString();
+    }
+
+    private String describe(@Nullable ShardRecord record, SimNode node) {
+        return record == null
+                ? ""
+                : " incarnation="
+                        + node.host.inSync.incarnation
+                        + "\n    "
+                        + KeptRecordText.format(new KeptRecord(record.shard(), 0, record, false))
+                                .replaceAll("([0-9a-f]{8})[0-9a-f]{32}", "$1");
     }
 
     // ---- For the nodes
@@ -543,6 +558,7 @@ public final class SimCluster {
     }
 
     void checkAfterStep(SimNode node) {
+        lossless.check(node);
         invariants.afterStep(node);
     }
 

@@ -32,6 +32,7 @@ final class SimHost {
     private final SimNode node;
     private final SplittableRandom random;
 
+    final SimInSync inSync;
     Files files;
     DataSet data = DataSet.EMPTY;
 
@@ -74,11 +75,20 @@ final class SimHost {
         this.node = node;
         this.random = random;
         this.files = Files.values()[random.nextInt(Files.values().length)];
+        this.inSync = new SimInSync(cluster, node, this, node.index);
     }
 
     /// {@return what it has, or will have without the help of another node}
     DataSet ownData() {
         return loading == null ? data : loading;
+    }
+
+    boolean hasData() {
+        return link != HostStatus.Link.NO_DATA;
+    }
+
+    long syncedOffset() {
+        return synced.offset();
     }
 
     boolean hasSynced() {
@@ -97,6 +107,7 @@ final class SimHost {
     /// {@return whether it is a primary whose log may grow}
     boolean mayChange() {
         return leads
+                && inSync.mayLead()
                 && node.view().isPrimary()
                 && node.nowMs() >= node.view().writesPausedUntilMs();
     }
@@ -118,17 +129,30 @@ final class SimHost {
             write();
         }
         save();
+        inSync.tick();
     }
 
     private void write() {
         int slot = DataSet.SLOTS.get(random.nextInt(DataSet.SLOTS.size()));
         if (node.serves() && node.slots().contains(slot)) {
             cluster.data.serves(node, slot);
-            data =
-                    data.with(
-                            slot,
-                            data.of(slot).toggle(random.nextInt(Write.KEYS)),
-                            1 + random.nextLong(200));
+            if (inSync.acceptsWrites()) {
+                data =
+                        data.with(
+                                slot,
+                                data.of(slot).toggle(random.nextInt(Write.KEYS)),
+                                1 + random.nextLong(200));
+                inSync.reply(slot, true);
+            }
+        }
+        if (inSync.isLossless() && node.serves()) {
+            read(DataSet.SLOTS.get(random.nextInt(DataSet.SLOTS.size())));
+        }
+    }
+
+    private void read(int slot) {
+        if (node.slots().contains(slot)) {
+            inSync.reply(slot, false);
         }
     }
 
@@ -144,7 +168,7 @@ final class SimHost {
         SlotSet left = data.moving().intersect(inUse);
         for (int slot : DataSet.SLOTS) {
             if (data.moving().contains(slot) && !left.contains(slot) && !view.isMine(slot)) {
-                if (view.ownerOf(slot) == null) {
+                if (view.ownerOf(slot) == null || !view.inSync().mayDelete(slot)) {
                     left = left.with(slot);
                 } else {
                     data = data.with(slot, Write.NONE, 1);
@@ -167,7 +191,11 @@ final class SimHost {
             return;
         }
         SimNode source = primary == null ? null : cluster.byId(primary);
-        if (source == null || linkCut || !source.host.leads || !cluster.canTalk(node, source)) {
+        if (source == null
+                || linkCut
+                || !source.host.leads
+                || !cluster.canTalk(node, source)
+                || !inSync.mayLinkTo(source)) {
             link = link == HostStatus.Link.UP ? HostStatus.Link.DOWN : link;
             fullSyncEndsMs = NEVER;
             return;
@@ -184,10 +212,14 @@ final class SimHost {
             link = HostStatus.Link.UP;
             heard();
             cluster.data.replicated(source);
+            inSync.acknowledge(source);
+        } else if (!inSync.mayFullySyncFrom(source)) {
+            link = link == HostStatus.Link.UP ? HostStatus.Link.DOWN : link;
         } else if (fullSyncEndsMs == NEVER) {
             link = link == HostStatus.Link.UP ? HostStatus.Link.DOWN : link;
             fullSyncEndsMs = cluster.nowMs() + TRANSFER_MS;
         } else if (cluster.nowMs() >= fullSyncEndsMs) {
+            inSync.dataGoes();
             loading = theirs.data;
             data = DataSet.EMPTY;
             link = HostStatus.Link.NO_DATA;
@@ -231,6 +263,7 @@ final class SimHost {
 
     /// Somebody deletes the data files, but not nodes.conf.
     void loseFiles() {
+        inSync.loseFiles();
         written = DataSet.EMPTY;
         synced = DataSet.EMPTY;
     }
@@ -293,6 +326,11 @@ final class SimHost {
 
     /// The process has ended. The next one has what is in the files.
     void die(boolean withPower) {
+        SimNode source = primary == null ? null : cluster.byId(primary);
+        if (withPower && source != null) {
+            inSync.disconnect(source);
+        }
+        inSync.die();
         written = withPower ? written : synced;
         data = written;
         lagging = written;

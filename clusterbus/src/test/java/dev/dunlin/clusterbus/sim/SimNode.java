@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One process of a simulated cluster: an engine, a disk, a place in the network, and a data node ([SimHost]).
@@ -92,6 +93,10 @@ public final class SimNode {
     private long startedAtMs;
 
     private long nextToken = 1;
+
+    /// What to do with the answers to commands that run in the background, by token.
+    private final Map<Long, Consumer<CommandResult>> requests = new HashMap<>();
+
     private @Nullable CommandResult lastResult;
 
     SimNode(
@@ -178,15 +183,22 @@ public final class SimNode {
                 && view.isPrimary()
                 && view.health().ok()
                 && view.lease().validAt(nowMs())
-                && nowMs() >= view.writesPausedUntilMs();
+                && nowMs() >= view.writesPausedUntilMs()
+                && host.inSync.mayLead();
     }
 
     /// {@return slots it would serve if it serves, without those it is handing over}
     public SlotSet slots() {
-        return host.held.isEmpty() ? view.me().slots() : view.me().slots().minus(host.held);
+        return host.inSync.servable(
+                host.held.isEmpty() ? view.me().slots() : view.me().slots().minus(host.held));
+    }
+
+    SimCluster cluster() {
+        return cluster;
     }
 
     void start() {
+        deliver(new Event.InSyncReported(host.inSync.status(), nowMs()));
         deliver(new Event.HostReported(host.status(), nowMs()));
         long phaseMicros = random.nextLong(config.tickIntervalMs() * 1000);
         int life = incarnation;
@@ -199,6 +211,9 @@ public final class SimNode {
         }
         if (!frozen) {
             host.tick();
+            if (cluster.lossless.isOn) {
+                deliver(new Event.InSyncReported(host.inSync.status(), nowMs()));
+            }
             deliver(new Event.HostReported(host.status(), nowMs()));
             deliver(new Event.Tick(nowMs()));
         }
@@ -283,6 +298,9 @@ public final class SimNode {
                         Event.CommandIssued(long _, ClusterCommand.Failover(var mode), long _)
                 && mode != ClusterCommand.FailoverMode.COORDINATED) {
             forcedUntilMs = handledAtMs + config.manualFailoverTimeoutMs() + 1000;
+        } else if (event
+                instanceof Event.CommandIssued(long _, ClusterCommand.AcceptLoss _, long _)) {
+            forcedUntilMs = handledAtMs + 1000;
         }
     }
 
@@ -301,6 +319,7 @@ public final class SimNode {
             case Event.LinkClosed closed ->
                     new Event.LinkClosed(closed.link(), closed.byPeer(), nowMs);
             case Event.HostReported report -> new Event.HostReported(report.status(), nowMs);
+            case Event.InSyncReported report -> new Event.InSyncReported(report.status(), nowMs);
             case Event.CommandIssued issued ->
                     new Event.CommandIssued(issued.token(), issued.command(), nowMs);
             case Event.WritesPaused paused -> new Event.WritesPaused(paused.offset(), nowMs);
@@ -392,7 +411,7 @@ public final class SimNode {
             case Effect.ResumeWrites() -> writesPausedUntilMs = 0;
             case Effect.DropSlotKeys(SlotSet slots) -> host.drop(slots);
             case Effect.Deliver _ -> {}
-            case Effect.Answer(long _, CommandResult result) -> lastResult = result;
+            case Effect.Answer(long token, CommandResult result) -> answered(token, result);
             case Effect.Note note -> {
                 if (note.severity() != Effect.Severity.DEBUG || cluster.verbose()) {
                     cluster.trace.say(cluster.clock, "n" + index, note.text());
@@ -401,9 +420,28 @@ public final class SimNode {
         }
     }
 
+    private void answered(long token, CommandResult result) {
+        Consumer<CommandResult> onAnswer = requests.remove(token);
+        if (onAnswer == null) {
+            lastResult = result;
+        } else {
+            cluster.clock.after(0, () -> onAnswer.accept(result));
+        }
+    }
+
+    /// Issues a command as the data node would. A process that dies gives no answer.
+    void request(ClusterCommand command, Consumer<CommandResult> onAnswer) {
+        requests.put(nextToken, onAnswer);
+        deliver(new Event.CommandIssued(nextToken++, command, nowMs()));
+    }
+
     private void publish(ClusterView published) {
         ShardId before = shard();
+        boolean changed = !published.inSync().equals(view.inSync());
         view = published;
+        if (changed) {
+            host.inSync.apply(published.inSync());
+        }
         if (!Objects.equals(before, shard())) {
             cluster.data.copyLost();
         }
@@ -492,6 +530,7 @@ public final class SimNode {
         answeredMs.clear();
         nominated = false;
         frozen = false;
+        requests.clear();
         pending.clear();
         drainScheduled = false;
         busy = false;
@@ -507,6 +546,7 @@ public final class SimNode {
         powerless = false;
         running = true;
         writesPausedUntilMs = 0;
+        host.inSync.restart();
         startedAtMs = cluster.nowMs();
         engine = new ClusterEngine(config, state, random.split(), nowMs());
         publish(engine.view());

@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.testkit;
 
 import dev.dunlin.clusterbus.ClusterHost;
 import dev.dunlin.clusterbus.engine.HostStatus;
+import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeAddress;
@@ -27,6 +28,11 @@ public final class FakeHost implements ClusterHost {
     @Override
     public HostStatus status() {
         return status;
+    }
+
+    @Override
+    public InSyncStatus inSyncStatus() {
+        return InSyncStatus.UNKNOWN;
     }
 
     @Override

@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.engine;
+
+import dev.dunlin.clusterbus.model.InSyncView;
+import dev.dunlin.clusterbus.model.Member;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Works out how much of a primary's replication log is committed: acknowledged by the primary and by every awaited replica. It also
+/// finds the replicas that should leave or join the in-sync set; [InSyncSet] decides on them.
+///
+/// Thread: the data node's. It is pure, so the simulation runs it too. Acknowledgements of known replicas allocate nothing.
+public final class CommitTracker {
+    /// The offset before the first acknowledgement. It is lower than that of an empty log.
+    public static final long NOTHING = -1;
+
+    /// A replica that makes progress may be this many times later than one that makes none.
+    private static final int SLOW_FACTOR = 10;
+
+    private static final class Replica {
+        final Member member;
+        boolean awaited;
+        boolean connected;
+        boolean needsFullSync;
+        long acknowledged = NOTHING;
+        long progressMs;
+
+        /// An offset that the replica has yet to reach, and since when the log has had it.
+        long dueOffset;
+
+        long dueSinceMs;
+        long nearUntilMs;
+
+        Replica(Member member, long logOffset, long nowMs) {
+            this.member = member;
+            this.dueOffset = logOffset;
+            this.dueSinceMs = nowMs;
+        }
+    }
+
+    private final List<Replica> replicas = new ArrayList<>();
+    private InSyncView.@Nullable Leadership leadership;
+    private long serial;
+
+    /// The end of the log when the leadership began. Earlier terms may have committed all of it.
+    private long inheritedOffset;
+
+    private long ownOffset = NOTHING;
+    private long committed = NOTHING;
+    private long committedWithCopies = NOTHING;
+
+    /// Takes a new view, or a new incarnation of this node.
+    ///
+    /// @param logOffset the end of the last write in the log
+    public void apply(InSyncView view, long incarnation, long logOffset, long nowMs) {
+        InSyncView.Leadership next = view.leadership();
+        next = next != null && next.incarnation() == incarnation ? next : null;
+        if (next == null || leadership == null || next.term() != leadership.term()) {
+            replicas.clear();
+            inheritedOffset = logOffset;
+            ownOffset = NOTHING;
+            committed = NOTHING;
+            committedWithCopies = NOTHING;
+        }
+        leadership = next;
+        serial = view.serial();
+        if (next == null) {
+            return;
+        }
+        for (Member member : next.awaited()) {
+            findOrAdd(member, logOffset, nowMs);
+        }
+        for (Replica replica : replicas) {
+            replica.awaited = next.awaited().contains(replica.member);
+        }
+        replicas.removeIf(replica -> !replica.awaited && !replica.connected);
+        advance();
+    }
+
+    /// {@return the leadership of this node, or null when it may commit nothing}
+    public InSyncView.@Nullable Leadership leadership() {
+        return leadership;
+    }
+
+    /// {@return the offset up to which all members have the log, or [#NOTHING]}
+    public long committed() {
+        return committed;
+    }
+
+    /// {@return the same, but it does not rise while the set has fewer than `min-copies` members}
+    public long committedWithCopies() {
+        return committedWithCopies;
+    }
+
+    /// This node has the log up to `offset`, as durably as `appendfsync` demands.
+    public void acknowledgedHere(long offset) {
+        ownOffset = offset;
+        advance();
+    }
+
+    /// {@return whether this node may feed a replica that has stored a record of `term` with this node as the primary}
+    public boolean accepts(long term) {
+        return leadership != null && term >= leadership.term();
+    }
+
+    /// A replica has the log up to `offset`. It has stored a record of `term` with this node as the primary.
+    public void acknowledged(Member member, long term, long offset, long logOffset, long nowMs) {
+        if (!accepts(term)) {
+            return;
+        }
+        Replica replica = findOrAdd(member, logOffset, nowMs);
+        replica.connected = true;
+        replica.needsFullSync = false;
+        if (offset > replica.acknowledged) {
+            replica.acknowledged = offset;
+            replica.progressMs = nowMs;
+            advance();
+        }
+    }
+
+    public void disconnected(Member member) {
+        Replica replica = find(member);
+        if (replica != null && replica.awaited) {
+            replica.connected = false;
+        } else if (replica != null) {
+            replicas.remove(replica);
+        }
+    }
+
+    /// A replica needs a full sync, which deletes its data.
+    ///
+    /// @return whether it may get one now. A member may not, and is reported as late so that it is dropped
+    public boolean allowsFullSync(Member member) {
+        Replica replica = find(member);
+        if (replica == null || !replica.awaited) {
+            return true;
+        }
+        replica.needsFullSync = true;
+        return false;
+    }
+
+    /// {@return whether an awaited replica is connected}
+    public boolean isConnected(Member member) {
+        Replica replica = find(member);
+        return replica != null && replica.connected;
+    }
+
+    /// {@return the report for the engine} Call this about ten times a second.
+    public InSyncStatus status(long incarnation, boolean acknowledges, long logOffset, long nowMs) {
+        if (leadership == null) {
+            return InSyncStatus.of(incarnation, acknowledges);
+        }
+        long lagMs = leadership.lagMs();
+        var late = new ArrayList<Member>();
+        var absent = new ArrayList<Member>();
+        var caughtUp = new ArrayList<Member>();
+        var near = new ArrayList<Member>();
+        for (Replica replica : replicas) {
+            measure(replica, logOffset, lagMs, nowMs);
+            if (!replica.awaited) {
+                if (nowMs < replica.nearUntilMs) {
+                    near.add(replica.member);
+                }
+            } else if (replica.needsFullSync || isLate(replica, lagMs, nowMs)) {
+                boolean seen =
+                        replica.connected
+                                || replica.needsFullSync
+                                || replica.acknowledged != NOTHING;
+                (seen ? late : absent).add(replica.member);
+            } else if (replica.connected
+                    && replica.acknowledged >= Math.max(committed, inheritedOffset)) {
+                caughtUp.add(replica.member);
+            }
+        }
+        return new InSyncStatus(incarnation, acknowledges, serial, late, absent, caughtUp, near);
+    }
+
+    private static void measure(Replica replica, long logOffset, long lagMs, long nowMs) {
+        if (replica.acknowledged >= replica.dueOffset) {
+            if (nowMs - replica.dueSinceMs < lagMs) {
+                replica.nearUntilMs = nowMs + lagMs;
+            }
+            replica.dueOffset = logOffset;
+            replica.dueSinceMs = nowMs;
+        }
+    }
+
+    private static boolean isLate(Replica replica, long lagMs, long nowMs) {
+        if (replica.acknowledged >= replica.dueOffset) {
+            return false;
+        }
+        boolean hasLeft = !replica.connected && replica.acknowledged != NOTHING;
+        return hasLeft
+                || nowMs - Math.max(replica.dueSinceMs, replica.progressMs) >= lagMs
+                || nowMs - replica.dueSinceMs >= SLOW_FACTOR * lagMs;
+    }
+
+    private void advance() {
+        if (leadership == null) {
+            return;
+        }
+        long common = ownOffset;
+        for (int i = 0; i < replicas.size(); i++) {
+            Replica replica = replicas.get(i);
+            if (replica.awaited) {
+                common = Math.min(common, replica.acknowledged);
+            }
+        }
+        committed = Math.max(committed, common);
+        if (leadership.hasEnoughCopies()) {
+            committedWithCopies = committed;
+        }
+    }
+
+    private Replica findOrAdd(Member member, long logOffset, long nowMs) {
+        Replica replica = find(member);
+        if (replica == null) {
+            replica = new Replica(member, logOffset, nowMs);
+            replicas.add(replica);
+        }
+        return replica;
+    }
+
+    private @Nullable Replica find(Member member) {
+        for (int i = 0; i < replicas.size(); i++) {
+            if (replicas.get(i).member.equals(member)) {
+                return replicas.get(i);
+            }
+        }
+        return null;
+    }
+}

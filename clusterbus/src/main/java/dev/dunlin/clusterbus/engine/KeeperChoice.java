@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.engine;
+
+import dev.dunlin.clusterbus.model.NodeFlags;
+import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.clusterbus.model.ShardRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/// Chooses the keepers of our shard, and replaces them one at a time.
+///
+/// Keepers on different hosts come first, then primaries with slots. A shard needs a majority of those primaries anyway, so in a
+/// cluster of three shards such keepers fail only when the cluster does.
+///
+/// A change takes two records. The first names the old and the new keepers, and needs a majority of both.
+final class KeeperChoice {
+    /// How many node timeouts a failed keeper has to come back.
+    private static final int FAILED_TIMEOUTS = 2;
+
+    private static final int USABLE_WEIGHT = 100;
+    private static final int HOST_WEIGHT = 10;
+
+    private final Core core;
+    private final Terms terms;
+    private final Departures departures;
+    private long dueMs;
+
+    KeeperChoice(Core core, Terms terms, Departures departures) {
+        this.core = core;
+        this.terms = terms;
+        this.departures = departures;
+    }
+
+    /// {@return the best keepers for a shard that has none; fewer than [ShardRecord#KEEPERS] if too few nodes are fit}
+    List<NodeId> choose() {
+        List<NodeId> chosen = List.of();
+        for (int i = 0; i < ShardRecord.KEEPERS; i++) {
+            chosen = bestWithOneMore(chosen, chosen);
+        }
+        return chosen;
+    }
+
+    /// Does what is due. Called at the end of every step of the engine.
+    void step() {
+        ShardRecord record = terms.changeable();
+        if (record == null || !record.lossless()) {
+            return;
+        }
+        if (!record.nextKeepers().isEmpty()) {
+            terms.propose(record.withKeepers(record.nextKeepers(), List.of()));
+            dueMs = 0;
+        } else if (core.nowMs >= dueMs) {
+            dueMs = core.nowMs + core.config.heartbeatIntervalMs();
+            List<NodeId> better = improved(record.keepers());
+            if (!better.equals(record.keepers())) {
+                core.info("changing keepers from=" + record.keepers() + " to=" + better);
+                terms.propose(record.withKeepers(record.keepers(), better));
+            }
+        }
+    }
+
+    private List<NodeId> improved(List<NodeId> keepers) {
+        List<NodeId> best =
+                keepers.size() < ShardRecord.KEEPERS ? bestWithOneMore(keepers, keepers) : keepers;
+        for (NodeId leaving : keepers) {
+            best =
+                    bestWithOneMore(
+                            keepers.stream().filter(id -> !id.equals(leaving)).toList(), best);
+        }
+        return best;
+    }
+
+    /// {@return `staying` with one more node, if that is better than `best`; or else `best`} The search begins at this node, so
+    /// that shards choose different nodes.
+    private List<NodeId> bestWithOneMore(List<NodeId> staying, List<NodeId> best) {
+        List<Node> nodes = core.table.nodes();
+        int first = nodes.indexOf(core.myself());
+        int bestScore = score(best);
+        for (int i = 0; i < nodes.size(); i++) {
+            Node node = nodes.get((first + i) % nodes.size());
+            if (isFit(node) && !staying.contains(node.id())) {
+                var keepers = new ArrayList<>(staying);
+                keepers.add(node.id());
+                int score = score(keepers);
+                if (score > bestScore) {
+                    best = keepers;
+                    bestScore = score;
+                }
+            }
+        }
+        return best;
+    }
+
+    private boolean isFit(Node node) {
+        return !departures.contains(node.id())
+                && (node.isMyself()
+                        || (node.isKeeperCapable
+                                && node.linked()
+                                && !node.has(
+                                        NodeFlags.PFAIL | NodeFlags.FAIL | NodeFlags.HANDSHAKE)));
+    }
+
+    private int score(List<NodeId> keepers) {
+        int score = 0;
+        var hosts = new TreeSet<String>();
+        for (NodeId id : keepers) {
+            Node node = core.table.find(id);
+            boolean lost =
+                    node == null
+                            || (node.isFailed()
+                                    && core.nowMs - node.failedAtMs
+                                            > FAILED_TIMEOUTS * core.config.nodeTimeoutMs());
+            if (node != null && !lost && !departures.contains(id)) {
+                score +=
+                        USABLE_WEIGHT
+                                + (hosts.add(node.address.ip()) ? HOST_WEIGHT : 0)
+                                + (node.isVoter() ? 1 : 0);
+            }
+        }
+        return score;
+    }
+}

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.clusterbus.testkit.Seeds;
+import org.junit.jupiter.api.Test;
+
+/// Whole lossless clusters under random faults. `-Dsim.seeds=N` runs more seeds, `-Dseed=N` repeats one, `-Dsim.verbose=true` prints its trace.
+class LosslessSimulationTest {
+    private static final int SEEDS = Integer.getInteger("sim.seeds", 40);
+
+    @Test
+    void givenMixedFaults_whenTheyEnd_thenNoAcknowledgedWriteIsLostAndTheClusterHeals() {
+        Seeds.forEachSeed(SEEDS, LosslessScenarios::mixed);
+    }
+
+    @Test
+    void givenOneSeed_whenRunTwice_thenBothRunsAreTheSame() {
+        assertThat(LosslessScenarios.mixed(1)).isEqualTo(LosslessScenarios.mixed(1));
+    }
+}

@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.sim;
+
+import dev.dunlin.clusterbus.engine.CommitTracker;
+import dev.dunlin.clusterbus.engine.InSyncStatus;
+import dev.dunlin.clusterbus.model.InSyncView;
+import dev.dunlin.clusterbus.model.Member;
+import dev.dunlin.clusterbus.model.ShardRecord;
+import dev.dunlin.clusterbus.model.SlotSet;
+import java.util.ArrayDeque;
+import java.util.SplittableRandom;
+
+/// The part of a [SimHost] that lossless mode adds: the incarnation, acknowledgements, and replies that wait for the commit.
+final class SimInSync {
+    private static final long ACK_MICROS_MAX = 5_000;
+
+    /// A reply that shows `history`, and may be sent when the log is committed up to `offset`.
+    private record Reply(int slot, Write history, long offset, boolean isWrite) {}
+
+    private final SimCluster cluster;
+    private final SimNode node;
+    private final SimHost host;
+    private final SplittableRandom random;
+    private final ArrayDeque<Reply> replies = new ArrayDeque<>();
+
+    /// Whether this node has `appendfsync always`. Otherwise it acknowledges from memory.
+    boolean syncsAlways = true;
+
+    CommitTracker tracker = new CommitTracker();
+    long incarnation;
+
+    /// The incarnation in the data files, 0 if there is none.
+    private long storedIncarnation;
+
+    private InSyncView view = InSyncView.ASYNC;
+
+    SimInSync(SimCluster cluster, SimNode node, SimHost host, long seed) {
+        this.cluster = cluster;
+        this.node = node;
+        this.host = host;
+        this.random = new SplittableRandom(seed);
+        this.incarnation = random.nextLong(1, Long.MAX_VALUE);
+    }
+
+    /// {@return whether this node has the data of `member`, or will have it when it starts}
+    boolean is(Member member) {
+        return member.node().equals(node.id())
+                && member.incarnation() == (node.running() ? incarnation : storedIncarnation);
+    }
+
+    boolean isLossless() {
+        return view.lossless();
+    }
+
+    boolean mayLead() {
+        return !view.lossless() || tracker.leadership() != null;
+    }
+
+    /// {@return those of `slots` that it may serve}
+    SlotSet servable(SlotSet slots) {
+        InSyncView.Leadership leadership = view.leadership();
+        return !view.lossless()
+                ? slots
+                : leadership == null ? SlotSet.EMPTY : slots.intersect(leadership.slots());
+    }
+
+    InSyncStatus status() {
+        return tracker.status(incarnation, acknowledges(), host.data.offset(), node.nowMs());
+    }
+
+    void apply(InSyncView next) {
+        view = next;
+        InSyncView.Leadership before = tracker.leadership();
+        tracker.apply(view, incarnation, host.data.offset(), node.nowMs());
+        InSyncView.Leadership after = tracker.leadership();
+        if (before != null && (after == null || after.term() != before.term())) {
+            replies.clear();
+        }
+        sendReplies();
+    }
+
+    /// Syncs the append-only file now and then, and acknowledges what this node has.
+    void tick() {
+        if (view.record() == null || !syncsAlways) {
+            storedIncarnation = 0;
+        } else if (host.hasData() && random.nextInt(4) != 0) {
+            host.saveNow();
+            storedIncarnation = incarnation;
+        }
+        if (acknowledges()) {
+            tracker.acknowledgedHere(acknowledgedOffset());
+            sendReplies();
+        }
+    }
+
+    private boolean acknowledges() {
+        return view.record() != null
+                && host.hasData()
+                && (!syncsAlways || storedIncarnation == incarnation);
+    }
+
+    private long acknowledgedOffset() {
+        return syncsAlways ? host.syncedOffset() : host.data.offset();
+    }
+
+    /// A client reads `slot`, or has written to it.
+    void reply(int slot, boolean isWrite) {
+        if (view.lossless() && cluster.lossless.isPromised(node)) {
+            replies.add(new Reply(slot, host.data.of(slot), host.data.offset(), isWrite));
+            sendReplies();
+        }
+    }
+
+    boolean acceptsWrites() {
+        InSyncView.Leadership leadership = tracker.leadership();
+        return !view.lossless() || (leadership != null && leadership.hasEnoughCopies());
+    }
+
+    /// No lease is checked here: writes must be safe without one.
+    private void sendReplies() {
+        replies.removeIf(reply -> {
+            boolean due =
+                    reply.offset()
+                            <= (reply.isWrite()
+                                    ? tracker.committedWithCopies()
+                                    : tracker.committed());
+            if (due) {
+                cluster.lossless.acknowledged(node, reply.slot(), reply.history());
+            }
+            return due;
+        });
+    }
+
+    // ---- As a replica
+
+    /// {@return whether this replica and `primary` both agree to a replication link}
+    boolean mayLinkTo(SimNode primary) {
+        SimInSync theirs = primary.host.inSync;
+        return view.mayFollow(primary.id())
+                && (!theirs.view.lossless() || theirs.tracker.accepts(termFor(primary)));
+    }
+
+    private long termFor(SimNode primary) {
+        ShardRecord record = view.record();
+        return record != null && record.primary().equals(primary.id()) ? record.term() : 0;
+    }
+
+    boolean mayFullySyncFrom(SimNode primary) {
+        return primary.host.inSync.tracker.allowsFullSync(new Member(node.id(), incarnation));
+    }
+
+    /// A full sync deletes the data.
+    void dataGoes() {
+        storedIncarnation = 0;
+        incarnation = random.nextLong(1, Long.MAX_VALUE);
+    }
+
+    void acknowledge(SimNode primary) {
+        if (!acknowledges()) {
+            return;
+        }
+        var member = new Member(node.id(), incarnation);
+        long term = termFor(primary);
+        long offset = acknowledgedOffset();
+        SimInSync theirs = primary.host.inSync;
+        CommitTracker receiver = theirs.tracker;
+        String history = primary.host.data.id();
+        cluster.clock.after(
+                random.nextLong(ACK_MICROS_MAX),
+                () -> {
+                    // The connection ends with the primary's process, and with its history.
+                    if (primary.running()
+                            && !primary.frozen()
+                            && theirs.tracker == receiver
+                            && primary.host.data.id().equals(history)) {
+                        receiver.acknowledged(
+                                member, term, offset, primary.host.data.offset(), primary.nowMs());
+                        theirs.sendReplies();
+                    }
+                });
+    }
+
+    /// This replica closes its link.
+    void disconnect(SimNode primary) {
+        if (primary.running() && !cluster.network.isCut(node.index, primary.index)) {
+            primary.host.inSync.tracker.disconnected(new Member(node.id(), incarnation));
+        }
+    }
+
+    // ---- The process
+
+    /// A clean shutdown keeps the incarnation, whatever `appendfsync` is.
+    void shutDown() {
+        if (view.record() != null && host.hasData()) {
+            host.saveNow();
+            storedIncarnation = incarnation;
+        }
+    }
+
+    void loseFiles() {
+        storedIncarnation = 0;
+    }
+
+    void die() {
+        tracker = new CommitTracker();
+        view = InSyncView.ASYNC;
+        replies.clear();
+    }
+
+    void restart() {
+        incarnation =
+                storedIncarnation != 0 ? storedIncarnation : random.nextLong(1, Long.MAX_VALUE);
+        storedIncarnation = syncsAlways ? storedIncarnation : 0;
+    }
+}
