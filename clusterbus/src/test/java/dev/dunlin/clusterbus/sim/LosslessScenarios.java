@@ -257,7 +257,7 @@ final class LosslessScenarios {
         faults.endFaults();
         cluster.runFor(3_000);
         faults.introduce();
-        for (int round = 0; round < 20 && !cluster.allAgree(); round++) {
+        for (int round = 0; round < 20 && !(servesAll() && cluster.allAgree()); round++) {
             acceptLosses();
             cluster.runFor(3_000);
         }
@@ -265,12 +265,9 @@ final class LosslessScenarios {
         removeRetired();
         switchOn(cluster, copiesMin);
         cluster.runUntilAllAgree(30, TimeUnit.SECONDS);
-        for (int slot : DataSet.SLOTS) {
-            if (cluster.serving(slot) == null) {
-                throw cluster.failure("slot " + slot + " is not served");
-            }
-        }
-    }
+        cluster.runUntil(this::servesAll, 1, TimeUnit.SECONDS); }
+
+private boolean servesAll() { return DataSet.SLOTS.stream().allMatch(slot -> cluster.serving(slot) != null); }
 
     /// The operator acts only for a shard of which no member has its data any more.
     private void acceptLosses() {

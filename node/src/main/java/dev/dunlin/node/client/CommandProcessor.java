@@ -95,6 +95,11 @@ public final class CommandProcessor {
     private boolean underLease;
     private boolean ranOnKeys;
 
+    // Whether replies that show data wait for the commit, and whether the current client has such a
+    // reply.
+    private boolean underCommit;
+    private boolean showsData;
+
     public CommandProcessor(
             NodeLoop loop,
             CommandTable table,
@@ -260,13 +265,16 @@ public final class CommandProcessor {
         underLease = barrier.holdsLease();
         batchMark = barrier.mark();
         ranOnKeys = false;
+        underCommit = barrier.usesCommits();
+        showsData = false;
         reply.begin(client.resp3());
     }
 
     private void queueReplies(ClientConnection connection) {
         // Replies that do not concern keys are sent even without a lease, so the node can be
         // inspected.
-        connection.queue(reply, underLease && ranOnKeys, barrier.dependence(batchMark), turn);
+        connection.queue(
+                reply, underLease && ranOnKeys, barrier.dependence(batchMark, showsData), turn);
         turn.commandsRan();
     }
 
@@ -386,9 +394,12 @@ public final class CommandProcessor {
 
     /// {@return whether the command may have to serve sockets while it runs, but cannot do so now}
     private boolean mustRunInTask(Client client, @Nullable Command row) {
-        Command called =
-                row != null && row.isContainer() && args.count() > 1 ? row.subcommand(args) : row;
+        Command called = called(row);
         return called != null && called.runsScripts(client) && !loop.isInTask();
+    }
+
+    private @Nullable Command called(@Nullable Command row) {
+        return row != null && row.isContainer() && args.count() > 1 ? row.subcommand(args) : row;
     }
 
     /// Runs the client's next commands in a task of their own.
@@ -402,6 +413,12 @@ public final class CommandProcessor {
     }
 
     private boolean run(Client client, @Nullable Command row) {
+        if (underCommit && client.awaitsCommit()) {
+            // A subscriber's replies may carry keyspace events. A script that takes long sends
+            // earlier replies before it ends.
+            Command called = called(row);
+            showsData |= client.isSubscribed() || (called != null && called.showsData());
+        }
         if (!runner.run(client, row, args, loop.unixMs(), reply)) {
             return false;
         }
@@ -432,7 +449,7 @@ public final class CommandProcessor {
             connection.queue(
                     reply,
                     leasedBefore || barrier.holdsLease(),
-                    barrier.dependence(barrier.mark()),
+                    barrier.dependence(barrier.mark(), connection.client().awaitsCommit()),
                     turn);
         });
     }
@@ -457,7 +474,7 @@ public final class CommandProcessor {
     /// Queues what the running batch has replied to this connection so far.
     void takeReplies(ClientConnection connection) {
         if (replying && !reply.isEmpty()) {
-            connection.queue(reply, false, barrier.dependence(batchMark), turn);
+            connection.queue(reply, false, barrier.dependence(batchMark, showsData), turn);
         }
     }
 

@@ -8,6 +8,7 @@ import dev.dunlin.clusterbus.SteadyClock;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.HostStatus;
+import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeAddress;
@@ -83,6 +84,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     private final ClusterBus bus;
     private final MessagesWaiting messages = new MessagesWaiting(HeapBudget.queueBytesMax());
     private volatile HostStatus status;
+    private volatile InSyncStatus inSyncStatus;
 
     // Owned by the node's loop.
     private RoutingTable routing;
@@ -104,11 +106,13 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
             BusTransport transport,
             Orders orders,
             HostStatus loaded,
+            long incarnation,
             SteadyClock clock,
             LongSupplier millisSinceLastTurn)
             throws IOException, NodesConfException {
         this.orders = orders;
         this.status = loaded;
+        this.inSyncStatus = InSyncStatus.of(incarnation, false);
         this.tlsCluster = config.tls();
         this.tlsReplication = tlsReplication;
         this.millisSinceLastTurn = millisSinceLastTurn;
@@ -121,6 +125,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     ///
     /// @param tlsReplication whether a replica connects to its primary's TLS port; called on the node's loop
     /// @param loaded the position of the loaded data set
+    /// @param incarnation that of the loaded data set
     /// @param clock the clock of the node's loop
     /// @param millisSinceLastTurn tells how long ago the node's loop last finished a turn; called on the bus loop
     /// @throws NodesConfException when nodes.conf is broken or in use
@@ -131,11 +136,19 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
             BusTransport transport,
             Orders orders,
             HostStatus loaded,
+            long incarnation,
             SteadyClock clock,
             LongSupplier millisSinceLastTurn)
             throws IOException, NodesConfException {
         return new ClusterMember(
-                config, tlsReplication, transport, orders, loaded, clock, millisSinceLastTurn);
+                config,
+                tlsReplication,
+                transport,
+                orders,
+                loaded,
+                incarnation,
+                clock,
+                millisSinceLastTurn);
     }
 
     /// {@return the cluster as this node sees it now}
@@ -147,6 +160,12 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
             routing = RoutingTable.of(latest, routing);
         }
         return view;
+    }
+
+    /// Same as [ClusterView#isPrimary], but without a search.
+    public boolean isPrimary() {
+        view();
+        return routing.isPrimary();
     }
 
     public ClusterBus bus() {
@@ -191,6 +210,18 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     public boolean servesPlainly(int slot) {
         view();
         return routing.isPlain(slot);
+    }
+
+    /// {@return this node's slots that it must not serve, because a migration in lossless mode may have given them away}
+    public SlotSet stoppedSlots() {
+        view();
+        return routing.stopped();
+    }
+
+    /// {@return whether this node keeps keys of slots that it does not serve, for a migration in lossless mode}
+    public boolean keepsOtherSlots() {
+        view();
+        return routing.keepsOthers();
     }
 
     /// {@return the error for the client when this node does not serve its command, or null}
@@ -257,6 +288,16 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     /// Publishes the node's status, which the bus reads at its next tick.
     public void report(HostStatus now) {
         status = now;
+    }
+
+    /// Publishes the state of lossless mode, which the bus reads at its next tick.
+    public void report(InSyncStatus now) {
+        inSyncStatus = now;
+    }
+
+    @Override
+    public InSyncStatus inSyncStatus() {
+        return inSyncStatus;
     }
 
     @Override

@@ -2,6 +2,7 @@
 package dev.dunlin.node.cluster;
 
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.InSyncView;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.Map;
@@ -19,12 +20,21 @@ final class RoutingTable {
     private final Map<Integer, NodeId> migrating;
     private final boolean ok;
     private final boolean primary;
+    private final long serial;
+    private final SlotSet stopped;
+    private final boolean keepsOthers;
 
     private RoutingTable(ClusterView view) {
         this.mine = view.me().slots();
         this.migrating = view.migrating();
         this.ok = view.health().ok();
         this.primary = view.isPrimary();
+        InSyncView.Leadership leadership =
+                view.inSync().lossless() ? view.inSync().leadership() : null;
+        this.serial = view.inSync().serial();
+        this.stopped = leadership == null ? SlotSet.EMPTY : mine.minus(leadership.slots());
+        this.keepsOthers =
+                leadership != null && !leadership.slots().containsAll(leadership.keptSlots());
         this.plain = ok ? kept(mine, migrating) : SlotSet.EMPTY;
     }
 
@@ -47,6 +57,14 @@ final class RoutingTable {
         return plain.contains(slot);
     }
 
+    SlotSet stopped() {
+        return stopped;
+    }
+
+    boolean keepsOthers() {
+        return keepsOthers;
+    }
+
     /// Same as [ClusterView#isPrimary], which has to search among all nodes.
     boolean isPrimary() {
         return primary;
@@ -57,6 +75,7 @@ final class RoutingTable {
         return mine == view.me().slots()
                 && migrating.equals(view.migrating())
                 && ok == view.health().ok()
+                && serial == view.inSync().serial()
                 && primary == view.isPrimary();
     }
 }

@@ -35,6 +35,7 @@ public final class Client {
     private boolean skipsNextReply;
     private boolean noEvict;
     private boolean noTouch;
+    private boolean awaitsCommit = true;
     private boolean readOnly;
     private boolean followsRedirects;
     private boolean importSource;
@@ -227,6 +228,15 @@ public final class Client {
 
     public void noTouch(boolean on) {
         noTouch = on;
+    }
+
+    /// {@return whether its replies wait for the commit in lossless mode; see CLIENT DURABILITY}
+    public boolean awaitsCommit() {
+        return awaitsCommit;
+    }
+
+    public void awaitsCommit(boolean on) {
+        awaitsCommit = on;
     }
 
     /// {@return whether the client has sent READONLY, so that it may read from a replica}
@@ -446,6 +456,7 @@ public final class Client {
         skipsNextReply = false;
         noEvict = false;
         noTouch = false;
+        awaitsCommit = true;
         readOnly = false;
         importSource = false;
         asking = false;

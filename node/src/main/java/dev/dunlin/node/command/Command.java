@@ -284,6 +284,15 @@ public final class Command {
         return concernsKeys;
     }
 
+    /// {@return whether the command may read or change the data set, also without naming a key}
+    public boolean showsData() {
+        return concernsKeys
+                || runsScripts
+                || has(Flag.WRITE)
+                || has(Flag.READONLY)
+                || name.startsWith("function|");
+    }
+
     /// {@return this command, which finds its keys with `finder` and not by its key specifications}
     public Command findingKeysBy(KeyFinder finder) {
         keyFinder = finder;

@@ -116,6 +116,16 @@ public final class KeyRouting {
                 client.sender().link().usesTls());
     }
 
+    /// {@return whether the first key of the command, or of the queued commands that it executes, is in one of `slots`}
+    public boolean namesSlot(
+            CommandContext ctx, Client client, Command command, Args args, SlotSet slots) {
+        if (command.isExec() && !client.transaction().isOpen()) {
+            return false;
+        }
+        scanKeys(ctx, client, command, args, false);
+        return keys > 0 && slots.contains(firstSlot);
+    }
+
     private static boolean usesOnly(Command command, Args args, SlotSet slots) {
         boolean[] only = {command.hasKeys()};
         command.forEachKey(args, key -> only[0] &= slots.contains(args.slot(key)));

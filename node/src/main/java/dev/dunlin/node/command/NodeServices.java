@@ -6,6 +6,7 @@ import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.loop.Timer;
+import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.persistence.api.AppendOnly;
 import dev.dunlin.node.persistence.api.Persistence;
@@ -44,6 +45,9 @@ public interface NodeServices {
     default Optional<DataFormat> formatOfReplicas() {
         return replication().formatOfReplicas();
     }
+
+    /// {@return this node's part in lossless mode}
+    InSyncMember inSync();
 
     /// {@return the part that sends keys to other nodes}
     Migrator migrator();

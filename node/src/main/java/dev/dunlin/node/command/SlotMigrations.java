@@ -58,8 +58,9 @@ public interface SlotMigrations {
 
     /// Takes the slots that `client` has sent, and answers.
     ///
+    /// @param transferId the id of the migration in the source's record; 0 unless the source is lossless
     /// @throws CommandException when `client` sends no slots
-    void take(Client client);
+    void take(Client client, long transferId);
 
     /// Deletes what a migration has left of a slot, because an operator opens it for keys that MIGRATE sends.
     void opened(int slot);

@@ -19,13 +19,14 @@ import java.util.function.LongSupplier;
 /// | the disk | The writes become as durable as `appendfsync` promises. | SEND |
 /// | the disk | The append-only file is turned off. | SEND |
 /// | the disk | The disk fails, and the client has only read (ADR 13). | SEND |
-/// | either | The connection is closed: by the client, by a limit, or at shutdown. | The caller drops the reply. |
+/// | the commit | All members of the in-sync set acknowledge the writes, or those that do not are dropped (ADR 36). | SEND |
+/// | the commit | Lossless mode is switched off. | SEND |
+/// | the commit | The node loses its term. | ABORT |
+/// | any | The connection is closed: by the client, by a limit, or at shutdown. | The caller drops the reply. |
 ///
 /// The barrier has no timeout. With `appendfsync always`, the reply to a write waits for as long as the disk fails or hangs.
 ///
-/// The barrier has no callbacks. The caller asks again when the lease or the disk has made
-/// progress, and at each tick. A further condition on writes, such as acknowledgements of replicas,
-/// belongs in [#tracksWrites] and [#checkWrites].
+/// The barrier has no callbacks. The caller asks again when the lease, the disk or the commit has made progress, and at each tick.
 ///
 /// Thread: owned by the node's loop. No method allocates.
 public final class ReplyBarrier {
@@ -40,14 +41,20 @@ public final class ReplyBarrier {
 
     private static final long NO_OFFSET = 0;
 
+    /// The lowest bit of a dependence says whether the reply waits for the commit.
+    private static final long AWAITS_COMMIT = 1;
+
     private final PrimaryLease lease;
     private final DiskProgress disk;
+    private final CommitProgress commits;
     private final LongSupplier logOffset;
 
-    /// @param logOffset the offset of the end of the replication log
-    public ReplyBarrier(PrimaryLease lease, DiskProgress disk, LongSupplier logOffset) {
+    /// @param logOffset the offset after the last write in the replication log
+    public ReplyBarrier(
+            PrimaryLease lease, DiskProgress disk, CommitProgress commits, LongSupplier logOffset) {
         this.lease = lease;
         this.disk = disk;
+        this.commits = commits;
         this.logOffset = logOffset;
     }
 
@@ -82,27 +89,40 @@ public final class ReplyBarrier {
     }
 
     /// {@return what the replies made since `mark` depend on} Only [#checkWrites] interprets the value.
-    public long dependence(long mark) {
+    ///
+    /// @param showsData whether a reply may show data to a client that waits for commits. INFO does not, so a shard that cannot commit can be inspected
+    public long dependence(long mark, boolean showsData) {
         if (!tracksWrites()) {
             return NO_OFFSET;
         }
         // The sign says whether the client has written, so that a queued reply needs only one long.
         long offset = logOffset.getAsLong();
-        return offset == mark ? -offset : offset;
+        long packed = (offset << 1) | (showsData && commits.isCommitting() ? AWAITS_COMMIT : 0);
+        return offset == mark ? -packed : packed;
+    }
+
+    /// {@return whether replies that show data wait for the commit}
+    public boolean usesCommits() {
+        return commits.isCommitting();
     }
 
     private boolean tracksWrites() {
-        return disk.isAppending();
+        return disk.isAppending() || commits.isCommitting();
     }
 
     /// {@return the decision for one reply}
     ///
     /// @param dependence what [#dependence] returned when the reply was made
     public Decision checkWrites(long dependence) {
-        if (!disk.isAppending() || disk.isDurable(Math.abs(dependence))) {
+        long packed = Math.abs(dependence);
+        long offset = packed >>> 1;
+        boolean hasWritten = dependence > NO_OFFSET;
+        if ((packed & AWAITS_COMMIT) != 0 && !commits.isCommitted(offset, hasWritten)) {
+            return commits.isCommitting() ? Decision.WAIT : Decision.ABORT;
+        }
+        if (!disk.isAppending() || disk.isDurable(offset)) {
             return Decision.SEND;
         }
-        boolean hasWritten = dependence > NO_OFFSET;
         return !hasWritten && disk.isFailing() ? Decision.SEND : Decision.WAIT;
     }
 }

@@ -4,8 +4,10 @@ package dev.dunlin.node.metrics;
 import static dev.dunlin.node.metrics.Metrics.by;
 
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.node.config.Version;
 import dev.dunlin.node.metrics.Reading.Calls;
+import dev.dunlin.node.observe.DurabilityFacts;
 import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.replication.LinkState;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -196,6 +198,22 @@ final class NodeMetrics {
                 "Slots that this node has marked as migrating or importing.");
         page.counter("dunlin_lease_waits_total", membership.leaseWaits(),
                 "Times that clients waited because the primary's lease had lapsed.");
+        durability(page, membership.durability());
+    }
+
+    private static void durability(Metrics page, DurabilityFacts facts) {
+        ShardRecord record = facts.record();
+        page.gauge("dunlin_durability_lossless", facts.isLossless(), "Whether this node's shard is in lossless mode.");
+        page.gauge("dunlin_durability_members", record == null ? 0 : record.members().size(), "Members of the shard's in-sync set.");
+        page.gauge("dunlin_durability_min_copies", record == null ? 0 : record.copiesMin(), "Members that the shard needs for writes.");
+        page.gauge("dunlin_durability_in_sync", facts.inSync(), "Whether this node is in its shard's in-sync set.");
+        page.gauge("dunlin_durability_stopped", facts.state() != DurabilityFacts.State.OK,
+                "Whether this primary waits for a member, for its keepers or for more copies.");
+        page.counter("dunlin_durability_losses_accepted_total", record == null ? 0 : record.lossesAccepted(),
+                "Times that an operator accepted a loss of writes in this shard.");
+        page.gauge("dunlin_durability_uncommitted_bytes", facts.uncommittedBytes(), "Bytes of writes that wait for their commit.");
+        page.counter("dunlin_durability_commit_samples_total", facts.commitSamples(), "Commits whose latency was measured.");
+        page.counter("dunlin_durability_commit_seconds_total", facts.commitNanoseconds() / 1e9, "Latency of the measured commits.");
     }
     // spotless:on
 }

@@ -5,6 +5,7 @@ import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.lossless.InSyncMember;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -13,8 +14,12 @@ import org.jspecify.annotations.Nullable;
 /// What slot migrations need to know of the cluster, and ask it.
 ///
 /// @param membership this node in its cluster, or null before it has joined
+/// @param inSync this node's part in lossless mode
 /// @param mayChange whether this node is a primary whose log may grow now
-public record ClusterSide(Supplier<@Nullable ClusterMember> membership, BooleanSupplier mayChange) {
+public record ClusterSide(
+        Supplier<@Nullable ClusterMember> membership,
+        Supplier<InSyncMember> inSync,
+        BooleanSupplier mayChange) {
     private ClusterMember member() {
         return Objects.requireNonNull(membership.get(), "only members of a cluster move slots");
     }
@@ -25,6 +30,11 @@ public record ClusterSide(Supplier<@Nullable ClusterMember> membership, BooleanS
 
     ClusterView view() {
         return member().view();
+    }
+
+    /// {@return whether this shard is lossless or may be, so that only its record can move slots}
+    boolean hasRecord() {
+        return view().inSync().record() != null;
     }
 
     /// {@return the cluster, or null while this node may not change its data set by itself}

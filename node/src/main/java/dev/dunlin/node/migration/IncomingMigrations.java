@@ -4,6 +4,7 @@ package dev.dunlin.node.migration;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.InSyncView;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.SlotSet;
@@ -14,6 +15,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.replication.AckWaits;
 import dev.dunlin.node.replication.ReplicaProgress;
 import dev.dunlin.node.replication.ReplicaState;
@@ -127,7 +129,7 @@ final class IncomingMigrations {
         requireNoFailedReplica();
         SlotSet slots = SlotMigrations.slots(offer.ranges());
         endEarlier(offer.source(), slots);
-        if (slots().intersects(slots)) {
+        if (slots().intersects(slots) || isKept(slots)) {
             throw new CommandException(BUSY);
         }
         var record =
@@ -151,10 +153,17 @@ final class IncomingMigrations {
         return receiver;
     }
 
-    /// A failed replica may return and be elected without the migrated keys (ADR 35).
+    /// {@return whether an earlier migration in lossless mode may still need keys of `slots`}
+    private boolean isKept(SlotSet slots) {
+        InSyncView view = cluster.view().inSync();
+        return view.record() != null
+                && (view.leadership() == null || view.leadership().keptSlots().intersects(slots));
+    }
+
+    /// A failed replica may return and be elected without the migrated keys (ADR 35). In lossless mode it cannot.
     private void requireNoFailedReplica() {
         NodeView failed = cluster.view().myFailedReplica();
-        if (failed != null) {
+        if (failed != null && !cluster.hasRecord()) {
             throw new CommandException(
                     RespError.of(
                             "ERR Replica "
@@ -201,7 +210,10 @@ final class IncomingMigrations {
                 REPLICAS_MS_MAX,
                 () -> {
                     long epochMax =
-                            cluster.view().currentEpoch() + ClusterCommand.TakeSlots.EPOCHS_AHEAD;
+                            cluster.hasRecord()
+                                    ? 0
+                                    : cluster.view().currentEpoch()
+                                            + ClusterCommand.TakeSlots.EPOCHS_AHEAD;
                     receiver.rules().prepared(epochMax, cluster.steadyMs());
                     receiver.progress(loop.steadyMs());
                     return reply -> reply.integer(epochMax);
@@ -209,21 +221,25 @@ final class IncomingMigrations {
     }
 
     /// Takes the slots, when the replicas have the remaining keys too.
-    void take(Client client) {
+    ///
+    /// @param transferId not 0 in lossless mode. The target then only says that it is prepared, and the source decides
+    void take(Client client, long transferId) {
         MigrationTarget receiver = require(client);
-        whenReplicated(client, REPLICAS_REST_MS_MAX, () -> claim(receiver));
+        whenReplicated(client, REPLICAS_REST_MS_MAX, () -> claim(receiver, transferId));
     }
 
-    private Consumer<ReplyWriter> claim(MigrationTarget receiver) {
+    private Consumer<ReplyWriter> claim(MigrationTarget receiver, long transferId) {
         if (!receiver.rules().mayTake(cluster.steadyMs())) {
             return reply -> reply.error(TOO_LATE);
         }
+        String source = receiver.record().source().toString();
         CommandResult result =
                 cluster.execute(
-                        new ClusterCommand.TakeSlots(
-                                receiver.slots(),
-                                receiver.record().source().toString(),
-                                receiver.rules().epochMax()));
+                        transferId == 0
+                                ? new ClusterCommand.TakeSlots(
+                                        receiver.slots(), source, receiver.rules().epochMax())
+                                : new ClusterCommand.PrepareSlots(
+                                        receiver.slots(), source, transferId));
         if (result instanceof CommandResult.Refused(String text)) {
             return reply -> reply.error(RespError.of(text));
         }
@@ -239,12 +255,17 @@ final class IncomingMigrations {
     }
 
     /// Answers `client` once all replicas have what this node has now, or refuses when that takes too long. A replica whose link is down
-    /// counts too.
+    /// counts too. In lossless mode the commit counts instead.
     private void whenReplicated(Client client, long msMax, Answer answer) {
         requireNoFailedReplica();
         long offset = replication.log().offset();
+        long written = replication.log().effectsOffset();
+        InSyncMember inSync = cluster.inSync().get();
         AckWaits.Goal goal =
                 acks -> {
+                    if (inSync.isLossless()) {
+                        return inSync.isCommitting() && inSync.isCommitted(written, true);
+                    }
                     List<ReplicaProgress> online =
                             acks.replicas().stream()
                                     .filter(replica -> replica.state() == ReplicaState.ONLINE)
@@ -253,6 +274,7 @@ final class IncomingMigrations {
                             && online.stream().allMatch(replica -> replica.ackOffset() >= offset);
                 };
         client.block(() -> {});
+        inSync.afterCommit(replication::checkWaits);
         replication.waitForAcks(
                 goal,
                 loop.steadyMs() + msMax,

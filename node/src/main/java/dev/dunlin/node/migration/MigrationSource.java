@@ -3,11 +3,15 @@ package dev.dunlin.node.migration;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.clusterbus.engine.ClusterCommand;
+import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.InSyncView;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.clusterbus.model.SlotTransfer;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.KeyPayload;
 import dev.dunlin.node.command.args.KeyName;
@@ -44,6 +48,9 @@ final class MigrationSource implements TargetLink.Listener {
     private final List<String> credentials;
     private final SlotCopy copy;
     private @Nullable TargetLink link;
+
+    /// Whether the slots are offered in the shard's record, which then decides the migration (ADR 36).
+    private boolean offered;
 
     /// The state in which a test wants the migration to pause, and what it would do next.
     private String haltAt = "";
@@ -93,10 +100,30 @@ final class MigrationSource implements TargetLink.Listener {
         NodeView node = view.node(target());
         if (node == null) {
             rules.notConnected("target node not found");
-        } else {
+        } else if (!cluster.hasRecord() || offerInRecord()) {
             link = TargetLink.open(loop, sockets, node.address().ip(), node.address().port(), this);
         }
         progress();
+    }
+
+    private boolean offerInRecord() {
+        offered = true;
+        return succeeds(new ClusterCommand.OfferSlots(slots, target().value()));
+    }
+
+    /// {@return whether the cluster bus has accepted `command`; the migration fails otherwise}
+    private boolean succeeds(ClusterCommand command) {
+        if (cluster.execute(command) instanceof CommandResult.Refused(String text)) {
+            rules.fail(text);
+            return false;
+        }
+        return true;
+    }
+
+    /// {@return this migration in the written record, or null}
+    private @Nullable SlotTransfer transfer() {
+        InSyncView.Leadership leadership = cluster.view().inSync().leadership();
+        return leadership == null ? null : leadership.transferOf(slots);
     }
 
     /// {@return whether a change to this slot must be tracked} What was not copied yet will be
@@ -116,9 +143,12 @@ final class MigrationSource implements TargetLink.Listener {
 
     /// Looks at what has changed without the target.
     void checkProgress(ClusterView view) {
+        // No timeout ends a migration whose slots are given away.
+        SlotTransfer transfer = transfer();
+        boolean given = transfer != null && transfer.stage() == SlotTransfer.Stage.GIVEN;
         rules.checkProgress(
                 SlotOwner.of(view, slots, target()),
-                view.lease().confirmedSinceMs(),
+                given ? 0 : view.lease().confirmedSinceMs(),
                 cluster.steadyMs());
         progress();
     }
@@ -137,6 +167,9 @@ final class MigrationSource implements TargetLink.Listener {
                         state.word(),
                         rules.heldMs(cluster.steadyMs()),
                         rules.message());
+                if (offered) {
+                    cluster.execute(new ClusterCommand.WithdrawSlots(slots));
+                }
                 close();
             }
             onProgress.run();
@@ -205,9 +238,10 @@ final class MigrationSource implements TargetLink.Listener {
             halted = this::proceed;
             return;
         }
-        if (state == MigrationSourceRules.State.HOLDING && !cluster.isUndisputed()) {
+        if (state == MigrationSourceRules.State.HOLDING
+                && (!cluster.isUndisputed() || (offered && transfer() == null))) {
             // The target may have been prepared after an election, and its epoch would then
-            // override the winner's.
+            // override the winner's. In lossless mode, the offer must be written first.
             loop.timer(PAUSE_MS, this::proceed);
             return;
         }
@@ -246,9 +280,20 @@ final class MigrationSource implements TargetLink.Listener {
             case RESEND -> send(copy::resend);
             case RESEND_LONG -> send(copy::resendLong);
             case PREPARE -> ask(List.of("CLUSTER", "SYNCSLOTS", "PREPARE"));
-            case TAKE -> ask(List.of("CLUSTER", "SYNCSLOTS", "TAKE"));
+            case TAKE -> askToTake();
         }
         progress();
+    }
+
+    private void askToTake() {
+        SlotTransfer transfer = transfer();
+        if (!cluster.hasRecord() && !offered) {
+            ask(List.of("CLUSTER", "SYNCSLOTS", "TAKE"));
+        } else if (transfer == null || !offered) {
+            rules.refused("The durability of the source has changed");
+        } else if (succeeds(new ClusterCommand.GiveSlots(slots))) {
+            ask(List.of("CLUSTER", "SYNCSLOTS", "TAKE", Long.toString(transfer.id())));
+        }
     }
 
     private List<String> offer() {

@@ -84,7 +84,7 @@ final class OldCopies {
         for (int slot = idle.next(0); slot >= 0 && !scheduled; slot = idle.next(slot + 1)) {
             if (now.isMine(slot) || keyspace.slotSize(slot) == 0) {
                 settled.add(slot);
-            } else if (now.ownerOf(slot) != null) {
+            } else if (now.ownerOf(slot) != null && now.inSync().mayDelete(slot)) {
                 // If no node owns the slot, these may be the only copies of its keys.
                 delete(slot, settled);
             }
@@ -112,7 +112,10 @@ final class OldCopies {
         ClusterView now = view.get();
         SlotSet idle = keyspace.moving().slots().minus(inUse.get());
         for (int slot = idle.next(0); slot >= 0 && now != null; slot = idle.next(slot + 1)) {
-            if (keyspace.slotSize(slot) > 0 && !now.isMine(slot) && now.ownerOf(slot) != null) {
+            if (keyspace.slotSize(slot) > 0
+                    && !now.isMine(slot)
+                    && now.ownerOf(slot) != null
+                    && now.inSync().mayDelete(slot)) {
                 deleteSome(slot);
                 return true;
             }

@@ -113,13 +113,15 @@ public final class SlotMigrator implements SlotMigrations {
     }
 
     @Override
-    public void take(Client client) {
-        receivers.take(client);
+    public void take(Client client, long transferId) {
+        receivers.take(client, transferId);
     }
 
     @Override
     public void opened(int slot) {
-        if (context.keyspace().moving().slots().contains(slot) && !cluster.view().isMine(slot)) {
+        if (context.keyspace().moving().slots().contains(slot)
+                && !cluster.view().isMine(slot)
+                && !cluster.hasRecord()) {
             oldCopies.deleteNow(slot);
         }
     }

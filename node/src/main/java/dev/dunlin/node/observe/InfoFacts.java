@@ -42,7 +42,7 @@ public interface InfoFacts {
     List<Keys> keyspace();
 
     /// How often, and for how long at most, clients had to wait because the primary's lease had lapsed.
-    record Membership(long leaseWaits, long longestLeaseWaitMs) {}
+    record Membership(long leaseWaits, long longestLeaseWaitMs, DurabilityFacts durability) {}
 
     /// @param transport how sockets are watched: `io_uring`, `epoll` or `nio`
     /// @param runId 40 hexadecimal digits, different at each start

@@ -60,6 +60,7 @@ public final class InfoSections {
         if (membership != null) {
             text.field("cluster_lease_waits", membership.leaseWaits())
                     .field("cluster_lease_wait_max_ms", membership.longestLeaseWaitMs());
+            membership.durability().fields().forEach(text::field);
         }
     }
 

@@ -487,6 +487,22 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         return current != null && current.failure() != null;
     }
 
+    /// {@return whether the files hold the data set and follow its changes}
+    public boolean isComplete() {
+        return state == State.ON && log != null && !log.isSuspect();
+    }
+
+    /// Makes everything logged so far durable, together with its offset. Must not be called in the middle of a command.
+    public void syncWithOffset(AofLog.Done onDone) {
+        AofLog current = log;
+        if (current == null || !isComplete()) {
+            onDone.accept("the append-only file is being made");
+        } else {
+            replication.endOfTurn();
+            current.flushWithOffset(onDone);
+        }
+    }
+
     /// {@return whether writes must wait, because too much of the log is not in the file yet}
     public boolean holdsWrites() {
         AofLog current = log;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /// The handshake between a replica and its primary, from the first PING to the reply to PSYNC. No
 /// I/O: lines and times go in, commands to send and the outcome come out.
@@ -128,6 +129,7 @@ public final class PsyncHandshake {
     private final ArrayDeque<Expected> expected = new ArrayDeque<>();
     private State state = State.AWAIT_CONNECTION;
     private long lastHeardMs;
+    private @Nullable ReplicaIdentity member;
 
     /// @param primaryId the node id that the primary must have; empty outside a cluster
     /// @param timeoutMs `repl-timeout`
@@ -143,6 +145,11 @@ public final class PsyncHandshake {
         this.request = request;
         this.timeoutMs = timeoutMs;
         this.lastHeardMs = startedMs;
+    }
+
+    /// Tells the primary who this node is in lossless mode. Call this before the first event.
+    void introduce(@Nullable ReplicaIdentity asMember) {
+        member = asMember;
     }
 
     /// {@return whether the handshake is over, with or without a sync}
@@ -228,6 +235,9 @@ public final class PsyncHandshake {
                         ReplicaOptions.FIELD_TIMES,
                         "version",
                         VALKEY_VERSION));
+        if (member != null) {
+            actions.add(replconf(ReplicaIdentity.OPTION, member.toString()));
+        }
         primaryId.ifPresent(id -> {
             actions.add(command("REPLCONF", NODE_ID_OPTION, id.value()));
             expected.add(Expected.NODE_ID);

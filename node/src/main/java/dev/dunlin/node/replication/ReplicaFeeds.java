@@ -298,6 +298,11 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         feeds.remove(feed);
         waiting.remove(feed);
         acks.remove(feed.progress());
+        ReplicaIdentity identity = feed.options().identity();
+        if (identity != null
+                && feeds.stream().noneMatch(other -> identity.equals(other.options().identity()))) {
+            host.inSync().disconnected(identity);
+        }
         if (running != null) {
             running.remove(feed);
         }

@@ -26,6 +26,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
@@ -100,6 +101,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     private final EventLoop loop;
     private final Owner owner;
     private final PsyncHandshake handshake;
+    private final Optional<NodeId> primaryId;
     private final StringBuilder line = new StringBuilder();
 
     private LinkState linkState = LinkState.CONNECTING;
@@ -123,6 +125,9 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     private boolean fullSyncOffered;
     private long lastWriteOffset = NO_WRITE;
 
+    /// What this node has last acknowledged as a member of an in-sync set.
+    private long memberOffset = -1;
+
     /// Whether the last command was PING, REPLCONF or PUBLISH, which are not effects of writes.
     private boolean control;
 
@@ -143,6 +148,12 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
         this.handshake =
                 new PsyncHandshake(
                         config.identity(), primaryId, request, config.timeoutMs(), host.steadyMs());
+        this.primaryId = primaryId;
+        handshake.introduce(identity());
+    }
+
+    private @Nullable ReplicaIdentity identity() {
+        return primaryId.map(host.inSync()::identityFor).orElse(null);
     }
 
     // ---- From the owner ----
@@ -229,12 +240,30 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
 
     /// Tells the primary how much of its stream this node has applied, and has on disk.
     void sendAck() {
-        String offset = Long.toString(state.log().offset());
+        var words =
+                new ArrayList<>(List.of("REPLCONF", "ACK", Long.toString(state.log().offset())));
         long fsynced = host.fsyncedOffset();
-        send(
-                fsynced < 0
-                        ? List.of("REPLCONF", "ACK", offset)
-                        : List.of("REPLCONF", "ACK", offset, "FACK", Long.toString(fsynced)));
+        if (fsynced >= 0) {
+            words.addAll(List.of("FACK", Long.toString(fsynced)));
+        }
+        memberOffset = host.inSync().acknowledgedOffset();
+        ReplicaIdentity identity = memberOffset < 0 ? null : identity();
+        if (identity != null) {
+            words.addAll(
+                    List.of(
+                            ReplicaIdentity.OPTION,
+                            identity.toString(),
+                            Replication.MEMBER_OFFSET,
+                            Long.toString(memberOffset)));
+        }
+        send(words);
+    }
+
+    /// Acknowledges at once if this node has more as a member of an in-sync set.
+    void sendAckIfDue() {
+        if (linkState == LinkState.CONNECTED && host.inSync().acknowledgedOffset() > memberOffset) {
+            sendAck();
+        }
     }
 
     /// Stops or resumes reading the primary's commands. They have to wait while this node's disk cannot keep up.
@@ -375,6 +404,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     public void channelReadComplete(ChannelHandlerContext ctx) {
         if (!inTransaction) {
             state.log().publish();
+            sendAckIfDue();
         }
     }
 

@@ -4,6 +4,7 @@ package dev.dunlin.node.replication;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// What a replica says about itself with REPLCONF before it asks for data.
 ///
@@ -29,6 +30,8 @@ public final class ReplicaOptions {
     private boolean dunlin;
     private boolean redisTypes;
     private int valkeyVersion;
+    private boolean inCluster;
+    private @Nullable ReplicaIdentity identity;
 
     /// Processes `option value` pairs.
     ///
@@ -68,6 +71,7 @@ public final class ReplicaOptions {
                 redisTypes |=
                         value.equalsIgnoreCase(FIELD_TIMES) || value.equalsIgnoreCase(RDB_CHANNEL);
             }
+            case ReplicaIdentity.OPTION -> identity = ReplicaIdentity.parse(value);
             case "version" -> valkeyVersion = majorVersion(value);
             case "rdb-only" -> {
                 return acceptRdbOnly(value);
@@ -167,6 +171,25 @@ public final class ReplicaOptions {
     /// {@return whether it is a Dunlin node, of any release}
     boolean isDunlin() {
         return dunlin;
+    }
+
+    /// The replica has named the node that it expects, as only a node of the cluster does.
+    void joinsCluster() {
+        inCluster = true;
+    }
+
+    /// {@return whether it is a node of this cluster, which may be elected}
+    boolean isInCluster() {
+        return inCluster;
+    }
+
+    /// {@return who it is in lossless mode, as it has said last; or null}
+    @Nullable ReplicaIdentity identity() {
+        return identity;
+    }
+
+    void identity(ReplicaIdentity latest) {
+        identity = latest;
     }
 
     /// {@return whether it only wants the data set, and no stream}

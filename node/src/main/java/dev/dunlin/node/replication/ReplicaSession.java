@@ -28,6 +28,11 @@ public final class ReplicaSession {
         return feed;
     }
 
+    /// The replica has named the node that it expects, as only a node of the cluster does.
+    public void joinsCluster() {
+        options.joinsCluster();
+    }
+
     Channel channel() {
         return channel;
     }

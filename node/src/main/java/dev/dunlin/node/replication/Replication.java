@@ -26,6 +26,9 @@ public final class Replication implements AutoCloseable {
     /// Stands for the time of a link that has never been up.
     public static final long NEVER_UP = -1;
 
+    /// In REPLCONF ACK, the option after [ReplicaIdentity#OPTION]: the offset that the replica acknowledges as a member.
+    static final String MEMBER_OFFSET = "dunlin-offset";
+
     /// A primary's address as REPLICAOF names it.
     public record Primary(String host, int port) {}
 
@@ -381,7 +384,7 @@ public final class Replication implements AutoCloseable {
 
     private void connect() {
         Primary target = primary;
-        if (target == null || link != null || leaving) {
+        if (target == null || link != null || leaving || !mayFollow()) {
             return;
         }
         PsyncRequest request =
@@ -397,6 +400,33 @@ public final class Replication implements AutoCloseable {
         next.throttle(throttled);
         host.linkChanged(LinkState.CONNECTING);
         next.connect(channels, target.host(), target.port());
+    }
+
+    private boolean mayFollow() {
+        return primaryId.map(host.inSync()::mayFollow).orElse(true);
+    }
+
+    /// The record of this node's shard has changed. It may name another primary, or allow a sync that was refused.
+    public void inSyncChanged() {
+        if (link != null && !mayFollow()) {
+            link.close("the shard's record names another primary", false);
+        } else if (link != null && link.linkState() == LinkState.CONNECTED) {
+            link.sendAck();
+        } else if (backoff.remainingMs(host.steadyMs()) == 0) {
+            connect();
+        }
+    }
+
+    /// Acknowledges at once if this node has more as a member of an in-sync set.
+    public void acknowledgeIfDue() {
+        if (link != null) {
+            link.sendAckIfDue();
+        }
+    }
+
+    /// Disconnects all replicas.
+    public void closeFeeds() {
+        feeds.closeAll();
     }
 
     /// Closes the link to the primary, as if it had been lost; soon there will be a new one.
@@ -502,6 +532,17 @@ public final class Replication implements AutoCloseable {
         if (arguments.size() >= 4 && arguments.get(2).equalsIgnoreCase("fack")) {
             feed.progress().onFsynced(parseOffset(arguments.get(3)));
         }
+        int at = arguments.size() - 4;
+        ReplicaIdentity identity =
+                at >= 2 && arguments.get(at).equals(ReplicaIdentity.OPTION)
+                        ? ReplicaIdentity.parse(arguments.get(at + 1))
+                        : null;
+        if (identity != null) {
+            feed.options().identity(identity);
+            host.inSync()
+                    .acknowledged(
+                            identity, Math.min(parseOffset(arguments.getLast()), log().offset()));
+        }
         waits.check(acks(), host.steadyMs());
         checkFailover();
     }
@@ -535,12 +576,27 @@ public final class Replication implements AutoCloseable {
         } catch (NumberFormatException notAnOffset) {
             return Optional.of("-ERR value is not an integer or out of range");
         }
-        session.attach(
-                feeds.psync(
-                        session.channel(),
-                        session.options(),
-                        new PsyncRequest(ReplicationId.parse(id), nextByte, failover),
-                        config));
+        var request = new PsyncRequest(ReplicationId.parse(id), nextByte, failover);
+        refusal = notInSync(session.options(), request);
+        if (refusal.isEmpty()) {
+            session.attach(feeds.psync(session.channel(), session.options(), request, config));
+        }
+        return refusal;
+    }
+
+    /// {@return why lossless mode refuses this sync for the moment} The replica asks again when the shard's record changes.
+    private Optional<String> notInSync(ReplicaOptions replica, PsyncRequest request) {
+        ReplicaIdentity identity = replica.identity();
+        if ((replica.isInCluster() || identity != null) && !host.inSync().mayFeed(identity)) {
+            return Optional.of(
+                    "-NOMASTERLINK Can't SYNC until both nodes know the term of this lossless shard");
+        }
+        if (identity != null
+                && PsyncDecision.decide(request, history(), log()) instanceof PsyncDecision.Full
+                && !host.inSync().mayReplaceData(identity)) {
+            return Optional.of(
+                    "-NOMASTERLINK Can't replace the data of a member until it is dropped from the in-sync set");
+        }
         return Optional.empty();
     }
 

@@ -101,6 +101,11 @@ public interface ReplicationHost {
         return -1;
     }
 
+    /// {@return what lossless mode demands}
+    default InSyncRules inSync() {
+        return InSyncRules.ASYNC;
+    }
+
     // Notifications.
 
     /// The node has become a primary or a replica. A replica must unblock the clients that wait for something only a

@@ -107,6 +107,11 @@ public final class ReplicationLog implements AutoCloseable {
     /// Where the record begins that [#startControl] has begun.
     private long controlStart;
 
+    /// The last run of records that are not effects.
+    private long controlFrom = -1;
+
+    private long controlTo = -1;
+
     /// A log at offset 0, without backlog.
     public ReplicationLog(int chunkBytes, long backlogBytes) {
         this(chunkBytes, backlogBytes, MappedBuffer::allocate);
@@ -272,6 +277,8 @@ public final class ReplicationLog implements AutoCloseable {
     }
 
     private void noteControl(long from, long to) {
+        controlFrom = from == controlTo ? controlFrom : from;
+        controlTo = to;
         for (LogReader reader : readers) {
             reader.noteControl(from, to);
         }
@@ -352,6 +359,7 @@ public final class ReplicationLog implements AutoCloseable {
         releaseChunks();
         cursorToOffset = offset;
         backlogStart = offset;
+        controlTo = -1;
         published = offset;
         streamDb = db;
         if (keepsBytes()) {
@@ -376,6 +384,12 @@ public final class ReplicationLog implements AutoCloseable {
     /// {@return `master_repl_offset`: bytes of the stream produced or applied so far}
     public long offset() {
         return cursor + cursorToOffset;
+    }
+
+    /// {@return the offset after the last effect} Nothing has to wait for a PING that follows it.
+    public long effectsOffset() {
+        long offset = offset();
+        return offset == controlTo ? controlFrom : offset;
     }
 
     /// {@return how far readers may read: everything that was written before the last [#publish()]}

@@ -13,6 +13,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.lossless.Incarnation;
 import dev.dunlin.node.network.Network;
 import dev.dunlin.node.replication.SnapshotCut;
 import java.io.IOException;
@@ -33,6 +34,7 @@ final class ClusterMembership implements AutoCloseable {
     private final Network network;
     private final NodeGuards guards;
     private final ClusterOrders orders;
+    private final Incarnation incarnation;
     private final Executor background;
     private volatile @Nullable ClusterMember member;
 
@@ -47,12 +49,14 @@ final class ClusterMembership implements AutoCloseable {
             Network network,
             NodeGuards guards,
             ClusterOrders orders,
+            Incarnation incarnation,
             Executor background) {
         this.loop = loop;
         this.settings = settings;
         this.network = network;
         this.guards = guards;
         this.orders = orders;
+        this.incarnation = incarnation;
         this.background = background;
     }
 
@@ -76,6 +80,7 @@ final class ClusterMembership implements AutoCloseable {
                         BusTransport.nio(),
                         orders,
                         status,
+                        incarnation.restore(loaded),
                         loop.clock(),
                         loop::idleMs);
         loop.submit(() -> {

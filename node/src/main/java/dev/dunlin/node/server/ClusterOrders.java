@@ -14,6 +14,7 @@ import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.migration.SlotMigrator;
 import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.PubSub;
@@ -43,6 +44,7 @@ final class ClusterOrders implements ClusterMember.Orders {
     private final NodeLoop loop;
     private final Keyspace keyspace;
     private final Replication replication;
+    private final InSyncMember inSync;
     private final NodeGuards guards;
     private final PubSub pubSub;
     private final Tracking tracking;
@@ -68,6 +70,7 @@ final class ClusterOrders implements ClusterMember.Orders {
             NodeLoop loop,
             Keyspace keyspace,
             Replication replication,
+            InSyncMember inSync,
             NodeGuards guards,
             PubSub pubSub,
             Tracking tracking,
@@ -78,6 +81,7 @@ final class ClusterOrders implements ClusterMember.Orders {
         this.loop = loop;
         this.keyspace = keyspace;
         this.replication = replication;
+        this.inSync = inSync;
         this.guards = guards;
         this.pubSub = pubSub;
         this.tracking = tracking;
@@ -145,7 +149,8 @@ final class ClusterOrders implements ClusterMember.Orders {
             if (keysToReport) {
                 reportKeys(joined);
             }
-            replication.keepBacklog(hasShardPeers(joined.view()));
+            replication.keepBacklog(
+                    joined.view().inSync().record() != null || hasShardPeers(joined.view()));
             joined.report(
                     HostStatus.primary(
                             replication.log().offset(), replication.historyId().stamp()));
@@ -191,6 +196,7 @@ final class ClusterOrders implements ClusterMember.Orders {
 
     @Override
     public void viewChanged(ClusterView view) {
+        inSync.viewChanged(view);
         ClusterMember joined = member;
         slotsChanged(joined == null ? view : joined.view());
         slotMigrator.checkProgress();
@@ -269,7 +275,9 @@ final class ClusterOrders implements ClusterMember.Orders {
         }
         guards.pauseWrites(untilMs);
         replication.pauseWrites(true);
-        joined.bus().writesPaused(replication.log().offset());
+        // In lossless mode the last writes are answered first. Their connections would be closed
+        // otherwise.
+        inSync.afterCommit(() -> joined.bus().writesPaused(replication.log().offset()));
         report();
     }
 

@@ -229,10 +229,12 @@ public final class Node implements AutoCloseable {
         parts.server.close();
         var written =
                 new AtomicReference<>(CompletableFuture.completedFuture("it could not be closed"));
+        var keepIncarnation = new AtomicReference<Runnable>(() -> {});
         parts.loop.callAll(
                 parts.clients::close,
                 parts.slotMigrator::close,
                 parts.persistence::close,
+                () -> keepIncarnation.set(parts.incarnation.atShutdown()),
                 () -> written.set(parts.appendOnly.close()),
                 parts.replication::close);
         // A disk that hangs, or a loop that has ended, must not keep the node from closing.
@@ -241,7 +243,9 @@ public final class Node implements AutoCloseable {
                         .completeOnTimeout(
                                 "the last write timed out", LAST_WRITE_SECONDS, TimeUnit.SECONDS)
                         .join();
-        if (!problem.isEmpty()) {
+        if (problem.isEmpty()) {
+            requireNonNull(keepIncarnation.get()).run();
+        } else {
             LOG.error("append-only file is not complete reason=\"{}\"", problem);
         }
         parts.server.awaitDisconnected();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.client.HotSettings;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;
@@ -161,6 +162,12 @@ final class NodeGuards implements Guards, PrimaryLease {
             return true;
         }
         ClusterMember joined = member;
+        if (joined != null
+                && concernsLosslessData(joined, command)
+                && (isStopped(ctx, joined, client, command, args)
+                        || (!command.concernsKeys() && !joined.mayServe()))) {
+            return joined.view().health().ok() && !isForAnotherNode(ctx, client, command, args);
+        }
         if (joined == null
                 || joined.mayServe()
                 || !command.concernsKeys()
@@ -169,6 +176,24 @@ final class NodeGuards implements Guards, PrimaryLease {
         }
         ctx.services().stats().leaseWaits.begin(steadyMs);
         return true;
+    }
+
+    private boolean concernsLosslessData(ClusterMember joined, Command command) {
+        return state.inSync().isLossless() && command.showsData() && joined.isPrimary();
+    }
+
+    /// {@return whether this primary of a lossless shard must not run the command now} It has no term, or a migration
+    /// has not decided yet who owns the keys. The command waits while the cluster is up, and is refused otherwise.
+    private boolean isStopped(
+            CommandContext ctx, ClusterMember joined, Client client, Command command, Args args) {
+        if (!state.inSync().isCommitting() || !joined.view().health().ok()) {
+            return true;
+        }
+        if (!command.concernsKeys()) {
+            return joined.keepsOtherSlots() && command.has(Flag.WRITE);
+        }
+        SlotSet stopped = joined.stoppedSlots();
+        return !stopped.isEmpty() && routing.namesSlot(ctx, client, command, args, stopped);
     }
 
     /// As in Redis, a client that asks the wrong node is redirected at once, even while writes are paused.
@@ -209,6 +234,11 @@ final class NodeGuards implements Guards, PrimaryLease {
                 }
                 return redirect;
             }
+        }
+        if (joined != null
+                && concernsLosslessData(joined, command)
+                && isStopped(ctx, joined, client, command, args)) {
+            return RespError.CLUSTER_DOWN;
         }
         if (client.followsRedirects()) {
             RespError redirect = redirect(client, command);
@@ -262,7 +292,8 @@ final class NodeGuards implements Guards, PrimaryLease {
 
     /// {@return why the node's role or its replicas forbid writes now, or null}
     private @Nullable RespError roleError() {
-        if (settings.replicasToWriteMin() > 0 && !state.enoughReplicas()) {
+        if ((settings.replicasToWriteMin() > 0 && !state.enoughReplicas())
+                || state.inSync().lacksCopies()) {
             return RespError.NO_REPLICAS;
         }
         return state.isReplica() && settings.replicaReadOnly() ? RespError.READ_ONLY : null;
@@ -279,6 +310,10 @@ final class NodeGuards implements Guards, PrimaryLease {
             RespError redirect = routing.refusal(ctx, joined, client, command, args);
             if (redirect != null) {
                 return inScript(redirect, command);
+            }
+            if (!joined.stoppedSlots().isEmpty()
+                    && routing.namesSlot(ctx, client, command, args, joined.stoppedSlots())) {
+                return RespError.FOREIGN_KEY_IN_SCRIPT;
             }
         }
         if (!settings.servesStaleData() && !state.isDataCurrent() && !command.has(Flag.STALE)) {

@@ -31,6 +31,8 @@ import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.Transport;
+import dev.dunlin.node.lossless.InSyncMember;
+import dev.dunlin.node.lossless.Incarnation;
 import dev.dunlin.node.migration.ArrivedKeys;
 import dev.dunlin.node.migration.ClusterSide;
 import dev.dunlin.node.migration.KeyMigrator;
@@ -121,6 +123,8 @@ final class NodeParts {
     // Files
     final LoadProgress loadProgress = new LoadProgress();
     final AppendOnlyFile appendOnly;
+    final Incarnation incarnation;
+    final InSyncMember inSync;
     final DumpSaver persistence;
     final StartUp startUp;
 
@@ -202,15 +206,27 @@ final class NodeParts {
         defragmentation =
                 new Defragmentation(loop, settings, keyspace, stats, observation.latency());
 
+        appendOnly = newAppendOnlyFile(disk);
+        incarnation =
+                new Incarnation(
+                        loop,
+                        settings,
+                        replication,
+                        appendOnly,
+                        disk,
+                        background,
+                        random,
+                        this::incarnationChanged);
+        inSync = new InSyncMember(loop, replication, incarnation, new InSyncHost(this));
         clusterOrders = newClusterOrders(stop);
         membership =
-                new ClusterMembership(loop, settings, network, guards, clusterOrders, background);
-        appendOnly = newAppendOnlyFile(disk);
+                new ClusterMembership(
+                        loop, settings, network, guards, clusterOrders, incarnation, background);
         log.onRoom(() -> offer(this::retryHeld));
-        dataSet.watch(appendOnly);
+        dataSet.watch(appendOnly, inSync);
 
-        var barrier = new ReplyBarrier(guards, appendOnly, log::offset);
-        replies = new TurnReplies(loop, barrier, replication::endOfTurn, clientMemory::enforce);
+        var barrier = new ReplyBarrier(guards, appendOnly, inSync, log::effectsOffset);
+        replies = new TurnReplies(loop, barrier, this::beforeReplies, clientMemory::enforce);
         busyClients = new BusyClients(loop, runner, newArgs(), hotSettings, replies, clientMemory);
         CommandProcessor processor = newProcessor(barrier);
 
@@ -310,7 +326,7 @@ final class NodeParts {
                 writeLog,
                 replication,
                 arrivedKeys,
-                new ClusterSide(services::cluster, policy::mayChangeByItself),
+                new ClusterSide(services::cluster, services::inSync, policy::mayChangeByItself),
                 this::retryHeld,
                 random);
     }
@@ -348,6 +364,7 @@ final class NodeParts {
                 loop,
                 keyspace,
                 replication,
+                inSync,
                 guards,
                 pubSub,
                 tracking,
@@ -450,11 +467,21 @@ final class NodeParts {
 
     /// Retries held commands and replies, because something changed that they may be waiting for.
     void retryHeld() {
+        inSync.advance();
         if (guards.mayServe() || !guards.mayRecover()) {
             stats.leaseWaits.end(loop.steadyMs());
         }
         replies.retry();
         held.retry();
+    }
+
+    private void beforeReplies() {
+        replication.endOfTurn();
+        inSync.advance();
+    }
+
+    private void incarnationChanged() {
+        inSync.incarnationChanged();
     }
 
     private void clientGone(Client client) {

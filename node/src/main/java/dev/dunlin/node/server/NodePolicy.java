@@ -6,6 +6,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.KeyRouting;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.replication.Failover;
 import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.Replication;
@@ -41,11 +42,18 @@ final class NodePolicy implements NodeState {
     boolean mayChangeByItself() {
         return !parts.replication.isReplica()
                 && !parts.guards.isPaused(parts.loop.steadyMs())
-                && !parts.loadProgress.isLoading();
+                && !parts.loadProgress.isLoading()
+                && mayChangeLosslessData();
+    }
+
+    /// In a lossless shard, only the primary that holds the term changes data by itself.
+    private boolean mayChangeLosslessData() {
+        return !parts.inSync.isLossless() || parts.inSync.isCommitting();
     }
 
     boolean mayEvict() {
-        return !parts.loadProgress.isLoading()
+        return mayChangeLosslessData()
+                && !parts.loadProgress.isLoading()
                 && !parts.guards.isPaused(parts.loop.steadyMs())
                 && !(parts.replication.isReplica()
                         && parts.settings.get(Directives.REPLICA_IGNORE_MAX_MEMORY));
@@ -99,7 +107,13 @@ final class NodePolicy implements NodeState {
     public boolean holdsWrites() {
         return parts.appendOnly.holdsWrites()
                 || parts.replication.log().holdsWrites()
-                || parts.snapshots.holdsWrites();
+                || parts.snapshots.holdsWrites()
+                || parts.inSync.holdsWrites();
+    }
+
+    @Override
+    public InSyncMember inSync() {
+        return parts.inSync;
     }
 
     @Override

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.RespError;
 import java.util.Optional;
@@ -47,4 +48,7 @@ interface NodeState {
 
     /// {@return whether a key that the command names is on its way to another node}
     boolean touchesKeysUnderWay(Client client, Command command, Args args);
+
+    /// {@return this node's part in lossless mode}
+    InSyncMember inSync();
 }

@@ -25,6 +25,7 @@ import dev.dunlin.node.persistence.Snapshots;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
 import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.replication.InSyncRules;
 import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.ReplicaOptions;
 import dev.dunlin.node.replication.Replication;
@@ -65,6 +66,9 @@ final class ReplicatedDataSet implements ReplicationHost {
 
         /// The data set is about to be replaced by the primary's.
         void dataSetGoes();
+
+        /// A write of the primary could not be applied.
+        void diverged();
     }
 
     private final NodeLoop loop;
@@ -84,6 +88,7 @@ final class ReplicatedDataSet implements ReplicationHost {
     private long[] addresses = new long[16];
     private int[] lengths = new int[16];
     private @Nullable AppendOnlyFile appendOnly;
+    private InSyncRules inSync = InSyncRules.ASYNC;
     private @Nullable DataSetLoad load;
     private boolean warnedOfRestart;
 
@@ -234,6 +239,7 @@ final class ReplicatedDataSet implements ReplicationHost {
     /// The append-only file ends with a mark of the new id, and is rewritten, because memory may hold part of a transaction.
     @Override
     public void diverged() {
+        listener.diverged();
         if (appendOnly != null) {
             appendOnly.dataSetGoes();
         }
@@ -253,8 +259,14 @@ final class ReplicatedDataSet implements ReplicationHost {
         }
     }
 
-    void watch(AppendOnlyFile file) {
+    void watch(AppendOnlyFile file, InSyncRules rules) {
         appendOnly = file;
+        inSync = rules;
+    }
+
+    @Override
+    public InSyncRules inSync() {
+        return inSync;
     }
 
     @Override

@@ -39,7 +39,13 @@ final class RoleListener implements ReplicatedDataSet.Listener {
     }
 
     @Override
+    public void diverged() {
+        parts.incarnation.renew();
+    }
+
+    @Override
     public void dataSetGoes() {
+        parts.incarnation.renew();
         parts.persistence.cancelSave();
         parts.tracking.flushed();
         parts.context.replicaKeys().clear();

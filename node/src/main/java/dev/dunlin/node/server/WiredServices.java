@@ -12,6 +12,7 @@ import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.loop.Timer;
+import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.persistence.api.AppendOnly;
 import dev.dunlin.node.persistence.api.Persistence;
@@ -133,6 +134,11 @@ final class WiredServices implements NodeServices {
     @Override
     public Replication replication() {
         return parts.replication;
+    }
+
+    @Override
+    public InSyncMember inSync() {
+        return parts.inSync;
     }
 
     @Override

@@ -13,6 +13,8 @@ import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbSource;
+import dev.dunlin.node.persistence.aof.IncarnationFile;
+import dev.dunlin.node.persistence.aof.SystemDisk;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -24,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// `dunlin-node check-aof`: checks whether an append-only file can be loaded, and can repair it. Its
@@ -366,6 +369,10 @@ public final class CheckAof {
     }
 
     private static void truncate(Path path, long bytes) throws IOException {
+        // The files may lose acknowledged writes, so the node must leave its in-sync set.
+        new IncarnationFile(
+                        new SystemDisk(), Objects.requireNonNull(path.toAbsolutePath().getParent()))
+                .delete();
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
             channel.truncate(bytes);
             channel.force(true);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.model.ClusterHealth;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.InSyncView;
 import dev.dunlin.clusterbus.model.MessageCounts;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
@@ -75,7 +76,8 @@ class HandOverTest {
                 1,
                 WriteLeaseView.NONE,
                 0,
-                MessageCounts.ZERO);
+                MessageCounts.ZERO,
+                InSyncView.ASYNC);
     }
 
     private static ReplicaProgress link(String ip, ReplicaState state, long acknowledged) {

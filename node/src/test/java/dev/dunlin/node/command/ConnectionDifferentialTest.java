@@ -280,6 +280,8 @@ class ConnectionDifferentialTest {
                             "    * LIB-VER: the client lib version.",
                             "NO-TOUCH (ON|OFF)",
                             "    Will not touch LRU/LFU stats when this mode is on.",
+                            "DURABILITY (ON|OFF)",
+                            "    Whether replies wait for the commit in lossless mode (default: ON).",
                             "IMPORT-SOURCE (ON|OFF)",
                             "    See expired keys, while the node is in import-mode.");
             assertThat(ours.call("CLIENT", "HELP").elements()).containsSubsequence(less);

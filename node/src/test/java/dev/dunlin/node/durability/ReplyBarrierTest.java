@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /// Each way in which the wait of a reply ends, without a node.
 class ReplyBarrierTest {
-    private static final class Facts implements PrimaryLease, DiskProgress {
+    private static final class Facts implements PrimaryLease, DiskProgress, CommitProgress {
         boolean clustered = true;
         boolean leaseValid = true;
         boolean primary = true;
@@ -19,6 +19,19 @@ class ReplyBarrierTest {
         boolean failing;
         long logOffset = 100;
         long durableOffset = 100;
+        boolean committing;
+        long committed = 100;
+        long committedWithCopies = 100;
+
+        @Override
+        public boolean isCommitting() {
+            return committing;
+        }
+
+        @Override
+        public boolean isCommitted(long offset, boolean written) {
+            return offset <= (written ? committedWithCopies : committed);
+        }
 
         @Override
         public boolean isRequired() {
@@ -57,18 +70,19 @@ class ReplyBarrierTest {
     }
 
     private final Facts facts = new Facts();
-    private final ReplyBarrier barrier = new ReplyBarrier(facts, facts, () -> facts.logOffset);
+    private final ReplyBarrier barrier =
+            new ReplyBarrier(facts, facts, facts, () -> facts.logOffset);
 
     /// {@return the dependence of the reply to a write}
     private long write() {
         long mark = barrier.mark();
         facts.logOffset += 10;
-        return barrier.dependence(mark);
+        return barrier.dependence(mark, true);
     }
 
     /// {@return the dependence of the reply to a read}
     private long read() {
-        return barrier.dependence(barrier.mark());
+        return barrier.dependence(barrier.mark(), true);
     }
 
     @Test
@@ -166,5 +180,52 @@ class ReplyBarrierTest {
         facts.appending = true;
 
         assertThat(barrier.checkWrites(write)).isEqualTo(SEND);
+    }
+
+    @Test
+    void givenLosslessMode_whenAWriteIsUncommitted_thenLaterReadsWaitAndStatusRepliesDoNot() {
+        facts.committing = true;
+        long before = read();
+        long write = write();
+        facts.durableOffset += 10;
+        assertThat(barrier.checkWrites(before)).isEqualTo(SEND);
+        assertThat(barrier.checkWrites(write)).isEqualTo(WAIT);
+        assertThat(barrier.checkWrites(read())).isEqualTo(WAIT);
+        assertThat(barrier.checkWrites(barrier.dependence(barrier.mark(), false))).isEqualTo(SEND);
+    }
+
+    @Test
+    void givenLosslessMode_whenTheDiskFails_thenReadsStillWaitForTheCommit() {
+        facts.committing = true;
+        write();
+        facts.failing = true;
+
+        assertThat(barrier.checkWrites(read())).isEqualTo(WAIT);
+    }
+
+    @Test
+    void givenTooFewCopies_whenAWriteIsCommitted_thenOnlyReadsAreAnswered() {
+        facts.committing = true;
+        facts.appending = false;
+        long write = write();
+
+        facts.committed += 10;
+
+        assertThat(barrier.checkWrites(read())).isEqualTo(SEND);
+        assertThat(barrier.checkWrites(write)).isEqualTo(WAIT);
+    }
+
+    @Test
+    void givenWaitingReplies_whenTheTermIsLost_thenOnlyUncommittedOnesAreAborted() {
+        facts.committing = true;
+        long before = read();
+        long write = write();
+        long after = read();
+
+        facts.committing = false;
+
+        assertThat(barrier.checkWrites(before)).isEqualTo(SEND);
+        assertThat(barrier.checkWrites(write)).isEqualTo(ABORT);
+        assertThat(barrier.checkWrites(after)).isEqualTo(ABORT);
     }
 }

@@ -52,6 +52,7 @@ final class CommandShapes {
             cf.insert,cf.insertnx K [ CAPACITY I ] ITEMS { S }
             cf.reserve NEW I [ BUCKETSIZE I ] [ MAXITERATIONS I ] [ EXPANSION I ]
             client|capa { S }
+            client|durability ON|OFF
             client|import-source OFF|S
             client|kill { id 999999999 }
             client|no-touch ON|OFF

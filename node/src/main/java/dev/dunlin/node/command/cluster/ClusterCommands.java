@@ -73,6 +73,7 @@ public final class ClusterCommands {
         sub("countkeysinslot",        3, ClusterCommands::countKeysInSlot,     STALE),
         sub("delslots",              -3, ClusterCommands::delSlots,            NO_ASYNC_LOADING, ADMIN, STALE),
         sub("delslotsrange",         -4, ClusterCommands::delSlotsRange,       NO_ASYNC_LOADING, ADMIN, STALE),
+        sub("durability",            -3, DurabilityCommands::durability,       NO_ASYNC_LOADING, ADMIN, STALE, Flag.NOSCRIPT),
         sub("failover",              -2, ClusterCommands::failover,            NO_ASYNC_LOADING, ADMIN, STALE),
         command("cluster|flushslot", -3, ClusterCommands::flushSlot, "keyspace", NO_ASYNC_LOADING, ADMIN, WRITE)
                 .reaching(Reach.ALL_DATABASES),
@@ -145,7 +146,7 @@ public final class ClusterCommands {
         reply.ok();
     }
 
-    private static void execute(CommandContext ctx, ClusterCommand command, ReplyWriter reply) {
+    static void execute(CommandContext ctx, ClusterCommand command, ReplyWriter reply) {
         switch (member(ctx).execute(command)) {
             case CommandResult.Ok _ -> reply.ok();
             case CommandResult.Count(long value) -> reply.integer(value);

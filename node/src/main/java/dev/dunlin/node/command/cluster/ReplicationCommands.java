@@ -93,6 +93,7 @@ public final class ReplicationCommands {
         }
         if (args.count() == 3 && args.is(1, PsyncHandshake.NODE_ID_OPTION)) {
             requireNodeId(ctx, args.text(2));
+            ctx.client().link().replicaSession().joinsCluster();
             reply.ok();
             return;
         }

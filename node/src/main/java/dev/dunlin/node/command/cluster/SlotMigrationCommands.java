@@ -203,7 +203,7 @@ final class SlotMigrationCommands {
         }
     }
 
-    /// `SYNCSLOTS IMPORT SOURCE id TARGET id NAME name SLOTSRANGE first last ...`, then `PREPARE`, then `TAKE`
+    /// `SYNCSLOTS IMPORT SOURCE id TARGET id NAME name SLOTSRANGE first last ...`, then `PREPARE`, then `TAKE`, with the id of the migration in lossless mode
     static void syncSlots(CommandContext ctx, Args args, ReplyWriter reply) {
         if (ctx.client().fromPrimary()) {
             // Redis and Valkey notify their replicas of a slot migration. The keys come as ordinary
@@ -220,8 +220,8 @@ final class SlotMigrationCommands {
         }
         if (args.is(2, "prepare") && args.count() == 3) {
             migrations(ctx).prepare(ctx.client());
-        } else if (args.is(2, "take") && args.count() == 3) {
-            migrations(ctx).take(ctx.client());
+        } else if (args.is(2, "take") && args.count() <= 4) {
+            migrations(ctx).take(ctx.client(), args.count() == 4 ? args.longAt(3) : 0);
         } else if (args.is(2, "import")
                 && args.count() > 10
                 && args.is(3, "source")

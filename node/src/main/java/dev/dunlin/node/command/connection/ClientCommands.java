@@ -71,6 +71,7 @@ public final class ClientCommands {
         command("client|kill",         -3,    ClientKillCommand::kill,              "connection", ADMIN, NOSCRIPT, LOADING, STALE),
         command("client|list",         -2,    ClientListCommand::list,              "connection", ADMIN, NOSCRIPT, LOADING, STALE),
         command("client|no-evict",      3,    ClientCommands::noEvict,              "connection", ADMIN, NOSCRIPT, LOADING, STALE),
+        command("client|durability",    3,    ClientCommands::durability,           "connection", NOSCRIPT, LOADING, STALE),
         command("client|no-touch",      3,    ClientCommands::noTouch,              "connection", NOSCRIPT, LOADING, STALE),
         command("client|pause",        -3,    ClientCommands::pause,                "connection", ADMIN, NOSCRIPT, LOADING, STALE),
         command("client|reply",         3,    ClientCommands::reply,                "connection", NOSCRIPT, LOADING, STALE),
@@ -154,6 +155,11 @@ public final class ClientCommands {
 
     private static void noTouch(CommandContext ctx, Args args, ReplyWriter reply) {
         ctx.client().noTouch(onOrOff(args));
+        reply.ok();
+    }
+
+    private static void durability(CommandContext ctx, Args args, ReplyWriter reply) {
+        ctx.client().awaitsCommit(onOrOff(args));
         reply.ok();
     }
 

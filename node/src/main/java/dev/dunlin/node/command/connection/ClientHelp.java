@@ -67,6 +67,8 @@ final class ClientHelp {
                     "    Protect current client connection from eviction.",
                     "NO-TOUCH (ON|OFF)",
                     "    Will not touch LRU/LFU stats when this mode is on.",
+                    "DURABILITY (ON|OFF)",
+                    "    Whether replies wait for the commit in lossless mode (default: ON).",
                     "IMPORT-SOURCE (ON|OFF)",
                     "    See expired keys, while the node is in import-mode.");
 

@@ -146,7 +146,7 @@ public final class PubSubCommands {
         return (ctx, args, reply) -> {
             ClusterMember member = ctx.services().cluster();
             if (member != null) {
-                publishToOthers(member, kind, args);
+                publishToOthers(ctx, member, kind, args);
             } else {
                 ctx.runner().requireRoomForMessage();
                 ctx.effects().message();
@@ -167,17 +167,23 @@ public final class PubSubCommands {
         };
     }
 
-    private static void publishToOthers(ClusterMember member, Kind kind, Args args) {
+    private static void publishToOthers(
+            CommandContext ctx, ClusterMember member, Kind kind, Args args) {
         if (member.view().nodes().size() == 1) {
             return;
         }
         if ((long) args.bytes(1) + args.bytes(2) > BUS_BYTES_MAX) {
             throw new CommandException(TOO_LONG_FOR_BUS);
         }
-        member.bus()
-                .publish(
-                        kind == Kind.SHARD_CHANNEL,
-                        new PublishBody(Bytes.wrap(args.copy(1)), Bytes.wrap(args.copy(2))));
+        var body = new PublishBody(Bytes.wrap(args.copy(1)), Bytes.wrap(args.copy(2)));
+        Runnable publish = () -> member.bus().publish(kind == Kind.SHARD_CHANNEL, body);
+        if (ctx.client().sender().awaitsCommit()) {
+            ctx.services()
+                    .inSync()
+                    .publishAfterCommit((long) args.bytes(1) + args.bytes(2), publish);
+        } else {
+            publish.run();
+        }
     }
 
     private static Handler names(Kind kind) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.server;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.acl.Denial;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;
@@ -326,7 +327,8 @@ public final class NodeFacts implements InfoFacts {
     public @Nullable Membership membership() {
         LeaseWaits waits = services.stats().leaseWaits;
         return services.clusterEnabled()
-                ? new Membership(waits.count(), waits.longestMs(ctx.steadyMs()))
+                ? new Membership(
+                        waits.count(), waits.longestMs(ctx.steadyMs()), services.inSync().facts())
                 : null;
     }
 

@@ -216,6 +216,12 @@ public final class AofLog {
         perform((_, appender) -> appender.sync(), onDone);
     }
 
+    /// Same as [#flush], and records the offset of the log, so that the next start knows it.
+    public void flushWithOffset(Done onDone) {
+        feed.noteEnd();
+        flush(onDone);
+    }
+
     private void perform(AofWriter.Job job, Done onDone) {
         writer.perform(
                 (files, appender) -> {

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.observe;
+
+import dev.dunlin.clusterbus.model.Member;
+import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.clusterbus.model.ShardRecord;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The state of lossless mode in this node's shard, for INFO, CLUSTER DURABILITY STATUS and the metrics.
+///
+/// @param record null in an asynchronous shard
+/// @param onDisk whether this node acknowledges only what it has synced
+/// @param inSync whether this node, with its present data, is in the in-sync set
+/// @param commitNanoseconds the sum over `commitSamples` measured commits
+public record DurabilityFacts(
+        @Nullable ShardRecord record,
+        State state,
+        boolean onDisk,
+        boolean inSync,
+        long uncommittedBytes,
+        long commitSamples,
+        long commitNanoseconds) {
+    /// What a primary waits for before it serves.
+    public enum State {
+        OK,
+        WAITING_FOR_MEMBER,
+        WAITING_FOR_KEEPERS,
+        WAITING_FOR_COPIES
+    }
+
+    public boolean isLossless() {
+        return record != null && record.lossless();
+    }
+
+    /// {@return the fields of INFO, in order}
+    public Map<String, String> fields() {
+        var fields = new LinkedHashMap<String, String>();
+        fields.put(
+                "durability_mode",
+                record == null ? "async" : record.lossless() ? "lossless" : "switching");
+        if (record == null) {
+            return fields;
+        }
+        fields.put("durability_state", state.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        fields.put("durability_strength", onDisk ? "disk" : "memory");
+        fields.put("durability_in_sync", inSync ? "1" : "0");
+        fields.put("durability_term", Long.toString(record.term()));
+        fields.put("durability_version", Long.toString(record.version()));
+        fields.put("durability_primary", record.primary().value());
+        fields.put(
+                "durability_members", join(record.members().stream().map(Member::node).toList()));
+        fields.put("durability_keepers", join(record.keepers()));
+        fields.put("durability_next_keepers", join(record.nextKeepers()));
+        fields.put("durability_min_copies", Integer.toString(record.copiesMin()));
+        fields.put("durability_migrations", Integer.toString(record.transfers().size()));
+        fields.put("durability_losses_accepted", Long.toString(record.lossesAccepted()));
+        fields.put("durability_uncommitted_bytes", Long.toString(uncommittedBytes));
+        fields.put("durability_commit_samples", Long.toString(commitSamples));
+        fields.put(
+                "durability_commit_microseconds",
+                Long.toString(TimeUnit.NANOSECONDS.toMicros(commitNanoseconds)));
+        return fields;
+    }
+
+    private static String join(List<NodeId> nodes) {
+        return nodes.stream().map(NodeId::value).collect(Collectors.joining(","));
+    }
+}

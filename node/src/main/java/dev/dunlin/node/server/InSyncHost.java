@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import dev.dunlin.clusterbus.engine.InSyncStatus;
+import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.lossless.InSyncMember;
+
+/// Connects lossless mode to the other parts of the node.
+///
+/// Thread: called on the node's loop.
+final class InSyncHost implements InSyncMember.Host {
+    private final NodeParts parts;
+    private boolean retryScheduled;
+
+    InSyncHost(NodeParts parts) {
+        this.parts = parts;
+    }
+
+    @Override
+    public void retrySoon() {
+        if (!retryScheduled) {
+            retryScheduled = true;
+            parts.offer(() -> {
+                retryScheduled = false;
+                parts.retryHeld();
+            });
+        }
+    }
+
+    @Override
+    public void termLost() {
+        parts.slotMigrator.roleChanged();
+    }
+
+    @Override
+    public boolean isMigratingSlots() {
+        return !parts.slotMigrator.leaving().isEmpty() || !parts.slotMigrator.coming().isEmpty();
+    }
+
+    @Override
+    public boolean isInScript() {
+        return parts.context.busyScript().isRunning();
+    }
+
+    @Override
+    public void report(InSyncStatus status, boolean urgent) {
+        ClusterMember member = parts.membership.member();
+        if (member != null) {
+            member.report(status);
+            if (urgent) {
+                member.bus().statusChanged();
+            }
+        }
+    }
+}
