@@ -318,6 +318,8 @@ class ArchitectureTest {
                     "eviction.EvictionPool",
                     "eviction.Victims",
                     "health.Readiness",
+                    "lossless.CommitLatency",
+                    "lossless.CommitWaits",
                     "persistence.SavePoints",
                     "persistence.SaveTries",
                     "persistence.aof.GroupCommit",

@@ -12,7 +12,7 @@ import dev.dunlin.node.durability.CommitProgress;
 import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.observe.DurabilityFacts;
-import dev.dunlin.node.replication.InSyncRules;
+import dev.dunlin.node.replication.InSyncPolicy;
 import dev.dunlin.node.replication.ReplicaIdentity;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.ReplicationLog;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// In an asynchronous shard every method returns at once, and nothing waits.
 ///
 /// Thread: owned by the node's loop.
-public final class InSyncMember implements InSyncRules, CommitProgress {
+public final class InSyncMember implements InSyncPolicy, CommitProgress {
     private static final Logger LOG = LoggerFactory.getLogger(InSyncMember.class);
 
     /// Writes wait while more than this is uncommitted, so that clients cannot outrun the members.

@@ -102,8 +102,8 @@ public interface ReplicationHost {
     }
 
     /// {@return what lossless mode demands}
-    default InSyncRules inSync() {
-        return InSyncRules.ASYNC;
+    default InSyncPolicy inSync() {
+        return InSyncPolicy.ASYNC;
     }
 
     // Notifications.

@@ -25,7 +25,7 @@ import dev.dunlin.node.persistence.Snapshots;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
 import dev.dunlin.node.replication.DataFormat;
-import dev.dunlin.node.replication.InSyncRules;
+import dev.dunlin.node.replication.InSyncPolicy;
 import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.ReplicaOptions;
 import dev.dunlin.node.replication.Replication;
@@ -88,7 +88,7 @@ final class ReplicatedDataSet implements ReplicationHost {
     private long[] addresses = new long[16];
     private int[] lengths = new int[16];
     private @Nullable AppendOnlyFile appendOnly;
-    private InSyncRules inSync = InSyncRules.ASYNC;
+    private InSyncPolicy inSync = InSyncPolicy.ASYNC;
     private @Nullable DataSetLoad load;
     private boolean warnedOfRestart;
 
@@ -259,13 +259,13 @@ final class ReplicatedDataSet implements ReplicationHost {
         }
     }
 
-    void watch(AppendOnlyFile file, InSyncRules rules) {
+    void watch(AppendOnlyFile file, InSyncPolicy rules) {
         appendOnly = file;
         inSync = rules;
     }
 
     @Override
-    public InSyncRules inSync() {
+    public InSyncPolicy inSync() {
         return inSync;
     }
 

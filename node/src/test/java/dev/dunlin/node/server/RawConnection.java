@@ -108,6 +108,11 @@ public final class RawConnection implements AutoCloseable {
         }
     }
 
+    /// {@return all bytes that arrive until the other side closes the connection}
+    String untilClosed() throws IOException {
+        return new String(in.readAllBytes(), ISO_8859_1);
+    }
+
     /// Ends its own side of the connection, and returns all bytes that the other side still sends.
     String rest() {
         try {

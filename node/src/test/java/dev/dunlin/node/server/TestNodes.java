@@ -38,7 +38,7 @@ public final class TestNodes {
                 () -> Instant.ofEpochMilli(wallClock.getAsLong()));
     }
 
-    private static Settings settings(Path dir, String... directives) throws Exception {
+    static Settings settings(Path dir, String... directives) throws Exception {
         var settings = new Settings();
         settings.parse("port", List.of(Integer.toString(Ports.free())));
         settings.parse("bind", List.of("127.0.0.1"));
@@ -76,6 +76,11 @@ public final class TestNodes {
                             "cluster-node-timeout",
                             Integer.toString(nodeTimeoutMs)));
         }
+        return formCluster(nodes);
+    }
+
+    /// Makes the first three of six nodes primaries with all slots, and the others their replicas.
+    static List<Node> formCluster(List<Node> nodes) {
         String[][] ranges = {{"0", "5460"}, {"5461", "10922"}, {"10923", "16383"}};
         for (int i = 0; i < 6; i++) {
             try (var c = new RawConnection(nodes.get(i).port())) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.server;
 
-import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.acl.Denial;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;

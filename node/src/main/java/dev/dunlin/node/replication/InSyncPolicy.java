@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// What lossless mode demands of replication (ADR 36). The defaults are those of asynchronous mode.
 ///
 /// Thread: called on the node's loop.
-public interface InSyncRules {
-    InSyncRules ASYNC = new InSyncRules() {};
+public interface InSyncPolicy {
+    InSyncPolicy ASYNC = new InSyncPolicy() {};
 
     // As a replica.
 

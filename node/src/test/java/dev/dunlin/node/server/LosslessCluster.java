@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.node.config.Settings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Three lossless shards in this process. Nodes 0 to 2 begin as primaries, and nodes 3 to 5 as their replicas.
+final class LosslessCluster implements AutoCloseable {
+    /// A hash tag in slot 5061, which node 0 has at first.
+    static final String TAG = "{bar}";
+
+    private static final int SECONDS = 60;
+
+    private final Path dir;
+    private final String appendfsync;
+    private final List<Node> nodes = new ArrayList<>();
+    private final List<FaultyDisk> disks = new ArrayList<>();
+    private final List<Integer> ports = new ArrayList<>();
+    private final List<String> ids = new ArrayList<>();
+
+    LosslessCluster(Path dir, String appendfsync) {
+        this.dir = dir;
+        this.appendfsync = appendfsync;
+    }
+
+    void form() throws Exception {
+        for (int i = 0; i < 6; i++) {
+            disks.add(new FaultyDisk());
+            ports.add(Ports.free());
+            nodes.add(open(i));
+            ids.add(ask(i, "CLUSTER", "MYID").substring(1));
+        }
+        TestNodes.formCluster(nodes);
+        for (int i = 0; i < 3; i++) {
+            int primary = i;
+            await(
+                    "the shard is lossless",
+                    () ->
+                            ask(primary, "CLUSTER", "DURABILITY", "LOSSLESS").equals("+OK")
+                                    && status(primary, "mode").equals("lossless"));
+        }
+        awaitComplete();
+    }
+
+    private Node open(int index) throws Exception {
+        Settings settings =
+                TestNodes.settings(
+                        dir.resolve("node" + index),
+                        "port",
+                        Integer.toString(ports.get(index)),
+                        "cluster-enabled",
+                        "yes",
+                        "cluster-node-timeout",
+                        "2000",
+                        "appendonly",
+                        "yes",
+                        "appendfsync",
+                        appendfsync,
+                        "repl-diskless-sync-delay",
+                        "0");
+        Node node = Node.start(settings, () -> {}, disks.get(index));
+        node.ready().get(SECONDS, TimeUnit.SECONDS);
+        return node;
+    }
+
+    void stop(int index) {
+        nodes.get(index).close();
+    }
+
+    void start(int index) throws Exception {
+        nodes.set(index, open(index));
+    }
+
+    /// Deletes the data files of a stopped node, but not nodes.conf.
+    void deleteData(int index) throws IOException {
+        Path home = dir.resolve("node" + index);
+        Files.deleteIfExists(home.resolve("dump.rdb"));
+        try (Stream<Path> files = Files.list(home.resolve("appendonlydir"))) {
+            for (Path file : files.toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    FaultyDisk disk(int index) {
+        return disks.get(index);
+    }
+
+    String id(int index) {
+        return ids.get(index);
+    }
+
+    RawConnection connect(int index) {
+        return new RawConnection(ports.get(index));
+    }
+
+    String ask(int index, String... words) {
+        return TestNodes.ask(nodes.get(index), words);
+    }
+
+    /// {@return the field `durability_<name>` of a node's INFO}
+    String status(int index, String name) {
+        return TestNodes.info(nodes.get(index), "durability_" + name);
+    }
+
+    /// Waits until every node is a member of its shard's in-sync set, and the cluster is up.
+    void awaitComplete() {
+        await(
+                "all sets are complete",
+                () ->
+                        IntStream.range(0, nodes.size())
+                                .allMatch(i ->
+                                        TestNodes.isOk(nodes.get(i))
+                                                && status(i, "mode").equals("lossless")
+                                                && status(i, "in_sync").equals("1")
+                                                && status(i, "members").contains(",")
+                                                && status(i, "state").equals("ok")
+                                                && status(i, "migrations").equals("0")));
+    }
+
+    /// Sends a command to each of `candidates` in turn, until one runs it. {@return the reply}
+    String run(List<Integer> candidates, String... words) {
+        var reply = new AtomicReference<>("");
+        await(
+                "a node runs " + words[0],
+                () ->
+                        candidates.stream()
+                                .anyMatch(index -> {
+                                    reply.set(ask(index, words));
+                                    return !reply.toString().startsWith("-");
+                                }));
+        return reply.toString();
+    }
+
+    static void await(String what, BooleanSupplier condition) {
+        TestNodes.await(what, SECONDS, condition);
+    }
+
+    @Override
+    public void close() {
+        disks.forEach(disk -> disk.syncMayEnd.countDown());
+        nodes.forEach(Node::close);
+    }
+}

@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import static dev.dunlin.node.server.LosslessCluster.TAG;
+import static dev.dunlin.node.server.LosslessCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Lossless mode on real sockets and files. The simulation in `clusterbus` has the overlapping faults.
+class LosslessTest {
+    private static final List<Integer> SHARD = List.of(0, 3);
+    private static final String KEY = TAG + "key";
+
+    @TempDir private Path dir;
+    private @Nullable LosslessCluster started;
+
+    private LosslessCluster start(String appendfsync) throws Exception {
+        var cluster = new LosslessCluster(dir, appendfsync);
+        started = cluster;
+        cluster.form();
+        return cluster;
+    }
+
+    @AfterEach
+    void stop() {
+        if (started != null) {
+            started.close();
+        }
+    }
+
+    @Test
+    void
+            givenAnUncommittedWrite_whenClientsReadPopAndSubscribeAndTheShardFailsOver_thenNobodyHasSeenIt()
+                    throws Exception {
+        LosslessCluster cluster = start("always");
+        for (int i = 0; i < 6; i++) {
+            // The replica is not dropped while this test runs.
+            cluster.ask(i, "CONFIG", "SET", "cluster-node-timeout", "300000");
+        }
+        cluster.awaitComplete();
+        cluster.ask(0, "CONFIG", "SET", "notify-keyspace-events", "KA");
+        try (var writer = cluster.connect(0);
+                var reader = cluster.connect(0);
+                var popper = cluster.connect(0);
+                var listener = cluster.connect(0);
+                var remote = cluster.connect(1);
+                var cache = cluster.connect(0)) {
+            listener.call("SUBSCRIBE", "__keyspace@0__:" + KEY);
+            remote.call("SUBSCRIBE", "news");
+            popper.send("BLPOP " + TAG + "list 0\r\n");
+            await(
+                    "BLPOP waits",
+                    () -> cluster.ask(0, "INFO", "clients").contains("blocked_clients:1"));
+            cluster.disk(3).syncMayEnd = new CountDownLatch(1);
+
+            writer.send(
+                    "MULTI\r\nPUBLISH news paid\r\nSET "
+                            + KEY
+                            + " paid\r\nRPUSH "
+                            + TAG
+                            + "list job\r\nEXEC\r\n");
+            await("the write has run", () -> !cluster.status(0, "uncommitted_bytes").equals("0"));
+            reader.send("GET " + KEY + "\r\n");
+
+            assertThat(cache.call("CLIENT", "DURABILITY", "OFF")).isEqualTo("+OK");
+            assertThat(cache.call("GET", KEY)).isEqualTo("$paid");
+            assertThat(cluster.ask(3, "CLUSTER", "FAILOVER", "FORCE")).isEqualTo("+OK");
+            for (RawConnection waiting : List.of(reader, popper, listener)) {
+                assertThat(waiting.untilClosed()).isEmpty();
+            }
+            assertThat(writer.untilClosed()).doesNotContain("*3");
+            cluster.disk(3).syncMayEnd.countDown();
+            cluster.run(List.of(3), "SET", KEY, "later");
+            cluster.ask(0, "PUBLISH", "news", "later");
+            assertThat(remote.reply()).isEqualTo("[$message $news $later]");
+        }
+    }
+
+    @Test
+    void givenADroppedReplica_whenThePrimaryStops_thenTheShardWaitsForItOrForAnAcceptedLoss()
+            throws Exception {
+        LosslessCluster cluster = start("always");
+        cluster.run(SHARD, "SET", KEY, "on both");
+        cluster.stop(3);
+        cluster.run(List.of(0), "SET", KEY, "on one");
+        assertThat(cluster.status(0, "members")).isEqualTo(cluster.id(0));
+        cluster.stop(0);
+
+        cluster.start(3);
+        await(
+                "the replica knows that it was dropped",
+                () -> cluster.status(3, "in_sync").equals("0"));
+        assertThat(cluster.ask(3, "CLUSTER", "FAILOVER", "FORCE"))
+                .contains("not in the in-sync set");
+        assertThat(cluster.ask(3, "CLUSTER", "FAILOVER", "TAKEOVER")).contains("ACCEPT-LOSS");
+        cluster.start(0);
+        assertThat(cluster.run(SHARD, "GET", KEY)).isEqualTo("$on one");
+        cluster.awaitComplete();
+
+        // The primary comes back empty, and its replica has the data.
+        int primary = cluster.status(0, "primary").equals(cluster.id(0)) ? 0 : 3;
+        cluster.stop(primary);
+        cluster.deleteData(primary);
+        cluster.start(primary);
+        assertThat(cluster.run(SHARD, "GET", KEY)).isEqualTo("$on one");
+        cluster.awaitComplete();
+
+        // No member has the data.
+        int last = 3 - primary;
+        for (int node : List.of(last, primary)) {
+            cluster.stop(node);
+            cluster.deleteData(node);
+        }
+        cluster.start(0);
+        cluster.start(3);
+        await(
+                "the shard says why it is down",
+                () ->
+                        SHARD.stream()
+                                .anyMatch(node ->
+                                        cluster.status(node, "state")
+                                                .equals("waiting-for-member")));
+        assertThat(cluster.ask(last, "GET", KEY)).startsWith("-");
+        cluster.run(List.of(last), "CLUSTER", "DURABILITY", "ACCEPT-LOSS");
+        assertThat(cluster.run(SHARD, "GET", KEY)).isEqualTo("$-1");
+        assertThat(cluster.status(last, "losses_accepted")).isEqualTo("1");
+    }
+
+    @Test
+    void givenMemoryStrength_whenAllNodesShutDownAndStart_thenTheShardsServeWithoutAnOperator()
+            throws Exception {
+        LosslessCluster cluster = start("everysec");
+        cluster.run(SHARD, "SET", KEY, "kept");
+        assertThat(cluster.status(0, "strength")).isEqualTo("memory");
+        assertThat(dir.resolve("node0/appendonlydir/incarnation")).doesNotExist();
+
+        for (int i = 0; i < 6; i++) {
+            cluster.stop(i);
+        }
+        for (int i = 5; i >= 0; i--) {
+            cluster.start(i);
+        }
+
+        assertThat(cluster.run(SHARD, "GET", KEY)).isEqualTo("$kept");
+        cluster.awaitComplete();
+        assertThat(dir.resolve("node0/appendonlydir/incarnation")).doesNotExist();
+    }
+
+    @Test
+    void givenAWriter_whenItsSlotMigratesAndItsShardIsHandedOver_thenEveryAcknowledgedWriteIsThere()
+            throws Exception {
+        LosslessCluster cluster = start("always");
+        List<Integer> all = List.of(0, 1, 3, 4);
+        var acknowledged = new ArrayList<String>();
+        Runnable write =
+                () -> {
+                    String member = Integer.toString(acknowledged.size());
+                    cluster.run(all, "SADD", KEY, member);
+                    acknowledged.add(member);
+                };
+        write.run();
+        assertThat(cluster.ask(0, "CLUSTER", "SETSLOT", "5061", "MIGRATING", cluster.id(1)))
+                .contains("only by CLUSTER MIGRATESLOTS");
+        assertThat(cluster.ask(0, "CLUSTER", "FORGET", cluster.id(3)))
+                .contains("CLUSTER DURABILITY RELEASE");
+
+        assertThat(
+                        cluster.ask(
+                                0,
+                                "CLUSTER",
+                                "MIGRATESLOTS",
+                                "SLOTSRANGE",
+                                "5000",
+                                "5100",
+                                "NODE",
+                                cluster.id(1)))
+                .isEqualTo("+OK");
+        await(
+                "the slot has migrated",
+                () -> {
+                    write.run();
+                    return cluster.ask(0, "CLUSTER", "GETSLOTMIGRATIONS").contains("success");
+                });
+        await("the source deletes its copy", () -> cluster.ask(0, "DBSIZE").equals(":0"));
+        cluster.awaitComplete();
+        assertThat(cluster.ask(4, "CLUSTER", "FAILOVER")).isEqualTo("+OK");
+        await(
+                "the replica serves",
+                () -> {
+                    write.run();
+                    return cluster.ask(4, "SCARD", KEY).startsWith(":");
+                });
+
+        assertThat(cluster.run(all, "SCARD", KEY)).isEqualTo(":" + acknowledged.size());
+    }
+
+    @Test
+    void givenTwoRequiredCopies_whenTheReplicaStops_thenWritesAreRefusedUntilTheModeIsOff()
+            throws Exception {
+        LosslessCluster cluster = start("everysec");
+        cluster.run(List.of(0), "CLUSTER", "DURABILITY", "LOSSLESS", "MIN-COPIES", "2");
+        await("the record has min-copies", () -> cluster.status(0, "min_copies").equals("2"));
+        cluster.stop(3);
+
+        try (var writer = cluster.connect(0)) {
+            writer.send("SET " + KEY + " waits\r\n");
+            await(
+                    "the replica is dropped",
+                    () -> cluster.status(0, "state").equals("waiting-for-copies"));
+            assertThat(cluster.ask(0, "SET", KEY, "refused")).startsWith("-NOREPLICAS");
+            assertThat(writer.hasReplyWithin(1)).isFalse();
+
+            cluster.run(List.of(0), "CLUSTER", "DURABILITY", "ASYNC");
+
+            assertThat(writer.reply()).isEqualTo("+OK");
+        }
+        assertThat(cluster.status(0, "mode")).isEqualTo("async");
+        assertThat(cluster.run(List.of(0), "SET", KEY, "accepted")).isEqualTo("+OK");
+    }
+}
