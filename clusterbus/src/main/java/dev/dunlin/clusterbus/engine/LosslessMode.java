@@ -7,7 +7,7 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import java.util.List;
 
-/// The rules of lossless mode (ADR 36), in the order in which they run. Read [Terms] first, then [InSyncSet] and [SlotTransfers].
+/// The rules of lossless mode (ADR 37), in the order in which they run. Read [Terms] first, then [InSyncSet] and [SlotTransfers].
 ///
 /// Epochs and votes decide who tries to lead a shard, and where clients are sent. The shard's record decides who may commit, serve
 /// a slot, or delete data.

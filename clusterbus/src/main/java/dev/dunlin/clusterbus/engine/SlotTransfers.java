@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decides who owns slots that migrate between two lossless shards (ADR 36).
+/// Decides who owns slots that migrate between two lossless shards (ADR 37).
 ///
 /// ```
 /// source:  OFFERED --------------------> GIVEN -------------> (removed; keys deleted)

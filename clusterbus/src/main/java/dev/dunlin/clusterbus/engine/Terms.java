@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Wins and holds the term of our shard (ADR 36). Only the holder of a term writes records and commits writes.
+/// Wins and holds the term of our shard (ADR 37). Only the holder of a term writes records and commits writes.
 ///
 /// To win, a node gets the promises of a majority of the keepers, finds itself in the newest record of their answers, and writes that
 /// record under the new term. It holds the term until it sees a record that another node has proposed. If a keeper refuses a write

@@ -4,7 +4,7 @@ package dev.dunlin.clusterbus.model;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the data node must know about lossless mode in its own shard (ADR 36).
+/// What the data node must know about lossless mode in its own shard (ADR 37).
 ///
 /// @param serial rises with every change of this view
 /// @param record the newest record that this node knows. It is on disk. Null when the shard is asynchronous

@@ -4,7 +4,7 @@ package dev.dunlin.clusterbus.model;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the keepers store about one shard (ADR 36). A record is *written* when a majority of each of its lists of keepers has stored it.
+/// What the keepers store about one shard (ADR 37). A record is *written* when a majority of each of its lists of keepers has stored it.
 ///
 /// @param term each term has one proposer, `primary`
 /// @param version rises with every record of the shard, across terms

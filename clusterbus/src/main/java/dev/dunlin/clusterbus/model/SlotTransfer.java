@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
-/// One shard's state of an unfinished slot migration in lossless mode (ADR 36).
+/// One shard's state of an unfinished slot migration in lossless mode (ADR 37).
 ///
 /// @param id the version of the source's first record with this migration
 /// @param peer the other shard

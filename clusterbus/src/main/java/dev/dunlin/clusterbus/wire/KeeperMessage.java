@@ -3,7 +3,7 @@ package dev.dunlin.clusterbus.wire;
 
 import dev.dunlin.clusterbus.model.KeptRecord;
 
-/// A message about the record of one shard in lossless mode (ADR 36). Only nodes with [MessageFlags#KEEPER] get it.
+/// A message about the record of one shard in lossless mode (ADR 37). Only nodes with [MessageFlags#KEEPER] get it.
 ///
 /// @param kept what the sender stores. In a PREPARE, its `promisedTerm` is the term that the sender asks for
 /// @param nonce tells apart two attempts to win the same term; 0 when there is none. A REPLY has that of the promise

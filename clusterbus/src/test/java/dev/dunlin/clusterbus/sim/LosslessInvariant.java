@@ -15,6 +15,9 @@ import java.util.Set;
 ///
 /// No fault excuses a loss. The promise ends only when an operator switches the mode off or accepts a loss.
 final class LosslessInvariant {
+    /// The first words of every failure of this invariant.
+    static final String LOSS = "an acknowledged write is lost";
+
     private final SimCluster cluster;
     private final Map<Integer, Write> acknowledged = new HashMap<>();
 
@@ -28,8 +31,8 @@ final class LosslessInvariant {
         this.cluster = cluster;
     }
 
-    int acknowledgedWrites() {
-        return acknowledged.values().stream().mapToInt(write -> write.count).sum();
+    int acknowledgedWrites(int slot) {
+        return acknowledged.getOrDefault(slot, Write.NONE).count;
     }
 
     /// {@return whether `primary` would tell an operator that its shard is lossless}
@@ -61,7 +64,8 @@ final class LosslessInvariant {
         }
         if (!history.contains(before)) {
             throw cluster.failure(
-                    "n"
+                    LOSS
+                            + ": n"
                             + node.index
                             + " acknowledges a write of slot "
                             + slot
@@ -80,7 +84,8 @@ final class LosslessInvariant {
             Write needed = acknowledged.getOrDefault(slot, Write.NONE);
             if (slots.contains(slot) && !node.host.data.of(slot).contains(needed)) {
                 throw cluster.failure(
-                        "n"
+                        LOSS
+                                + ": n"
                                 + node.index
                                 + " serves slot "
                                 + slot

@@ -3,16 +3,22 @@ package dev.dunlin.clusterbus.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.clusterbus.testkit.Seeds;
 import org.junit.jupiter.api.Test;
 
 /// Whole lossless clusters under random faults. `-Dsim.seeds=N` runs more seeds, `-Dseed=N` repeats one, `-Dsim.verbose=true` prints its trace.
 class LosslessSimulationTest {
-    private static final int SEEDS = Integer.getInteger("sim.seeds", 40);
+    private static final int SEEDS = Repetition.of("sim.seeds", 12, 200);
 
     @Test
     void givenMixedFaults_whenTheyEnd_thenNoAcknowledgedWriteIsLostAndTheClusterHeals() {
         Seeds.forEachSeed(SEEDS, LosslessScenarios::mixed);
+    }
+
+    @Test
+    void givenRacesForATerm_whenTheyEnd_thenNoAcknowledgedWriteIsLostAndTheClusterHeals() {
+        Seeds.forEachSeed(SEEDS, LosslessScenarios::races);
     }
 
     @Test

@@ -59,6 +59,9 @@ final class SimHost {
     /// Whether replication fails although the cluster bus works, as with a wrong password.
     boolean linkCut;
 
+    /// The slot that gets most writes and reads of this node; negative for none.
+    int busySlot = -1;
+
     /// When the data was last known to be that of the primary, in true time.
     private long dataAsOfMs;
 
@@ -133,7 +136,7 @@ final class SimHost {
     }
 
     private void write() {
-        int slot = DataSet.SLOTS.get(random.nextInt(DataSet.SLOTS.size()));
+        int slot = anySlot();
         if (node.serves() && node.slots().contains(slot)) {
             cluster.data.serves(node, slot);
             if (inSync.acceptsWrites()) {
@@ -146,8 +149,15 @@ final class SimHost {
             }
         }
         if (inSync.isLossless() && node.serves()) {
-            read(DataSet.SLOTS.get(random.nextInt(DataSet.SLOTS.size())));
+            read(anySlot());
         }
+    }
+
+    private int anySlot() {
+        int slot = DataSet.SLOTS.get(random.nextInt(DataSet.SLOTS.size()));
+        return busySlot >= 0 && random.nextBoolean() && node.slots().contains(busySlot)
+                ? busySlot
+                : slot;
     }
 
     private void read(int slot) {

@@ -59,9 +59,13 @@ final class SimInSync {
     /// {@return those of `slots` that it may serve}
     SlotSet servable(SlotSet slots) {
         InSyncView.Leadership leadership = view.leadership();
-        return !view.lossless()
-                ? slots
-                : leadership == null ? SlotSet.EMPTY : slots.intersect(leadership.slots());
+        if (!view.lossless()) {
+            return slots;
+        }
+        if (leadership == null) {
+            return SlotSet.EMPTY;
+        }
+        return leadership.slots().equals(slots) ? slots : slots.intersect(leadership.slots());
     }
 
     InSyncStatus status() {

@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.sim;
 import dev.dunlin.clusterbus.engine.Event;
 import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.wire.BusMessage;
+import dev.dunlin.clusterbus.wire.KeeperMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -11,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// TCP as far as it matters: each connection keeps the order of its messages in each direction, delays them, may break, and
@@ -30,6 +32,9 @@ final class SimNetwork {
 
     private final LinkedHashSet<Connection> connections = new LinkedHashSet<>();
     private long nextInboundSerial = 1;
+
+    /// Which messages about records are lost, by sender and receiver, while all others arrive. A link with a full buffer does that.
+    BiPredicate<SimNode, SimNode> losesRecords = (_, _) -> false;
 
     /// Chance per million that a sent message breaks its connection.
     int breaksPerMillion;
@@ -57,6 +62,7 @@ final class SimNetwork {
     }
 
     void healAll() {
+        losesRecords = (_, _) -> false;
         cuts.forEach(BitSet::clear);
         flush();
     }
@@ -101,7 +107,10 @@ final class SimNetwork {
             connection.breakNow();
             return;
         }
-        connection.streamFrom(from).put(message);
+        Stream stream = connection.streamFrom(from);
+        if (!(message instanceof KeeperMessage && losesRecords.test(from, stream.to))) {
+            stream.put(message);
+        }
     }
 
     /// `node` closes its end.

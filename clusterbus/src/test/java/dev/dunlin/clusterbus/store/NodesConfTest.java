@@ -13,10 +13,12 @@ import dev.dunlin.clusterbus.model.PersistedState;
 import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.clusterbus.testkit.RandomMessages;
 import dev.dunlin.clusterbus.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -270,7 +272,14 @@ class NodesConfTest {
                         : List.<OpenSlot>of(
                                 new OpenSlot.Migrating(3, NodeId.random(random)),
                                 new OpenSlot.Importing(4, NodeId.random(random)));
-        return new PersistedState(1000 + random.nextLong(1000), random.nextLong(1000), nodes, open);
+        return new PersistedState(
+                1000 + random.nextLong(1000),
+                random.nextLong(1000),
+                nodes,
+                open,
+                Stream.generate(() -> RandomMessages.keptRecord(random))
+                        .limit(random.nextInt(3))
+                        .toList());
     }
 
     private static @Nullable String name(RandomGenerator random) {

@@ -2,11 +2,15 @@
 package dev.dunlin.clusterbus.testkit;
 
 import dev.dunlin.clusterbus.model.Bytes;
+import dev.dunlin.clusterbus.model.KeptRecord;
+import dev.dunlin.clusterbus.model.Member;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardId;
+import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.clusterbus.model.SlotTransfer;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.Fail;
@@ -14,6 +18,7 @@ import dev.dunlin.clusterbus.wire.FailoverAuthAck;
 import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
 import dev.dunlin.clusterbus.wire.Gossip;
 import dev.dunlin.clusterbus.wire.GossipEntry;
+import dev.dunlin.clusterbus.wire.KeeperMessage;
 import dev.dunlin.clusterbus.wire.LightPublish;
 import dev.dunlin.clusterbus.wire.Meet;
 import dev.dunlin.clusterbus.wire.MessageFlags;
@@ -31,14 +36,17 @@ import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /// Valid messages of every kind, drawn from a generator.
 public final class RandomMessages {
     private RandomMessages() {}
 
     public static BusMessage message(RandomGenerator random) {
-        return switch (random.nextInt(12)) {
+        return switch (random.nextInt(13)) {
             case 0 -> ping(random);
             case 1 -> new Pong(headerFor(random), gossip(random));
             case 2 -> new Meet(headerFor(random), gossip(random));
@@ -55,8 +63,48 @@ public final class RandomMessages {
                             slots(random));
             case 9 -> new MfStart(header(random));
             case 10 -> new LightPublish(random.nextBoolean(), body(random));
+            case 11 ->
+                    new KeeperMessage(
+                            header(random),
+                            KeeperMessage.Kind.values()[random.nextInt(3)],
+                            keptRecord(random),
+                            random.nextLong());
             default -> new Unknown(header(random), 11 + random.nextInt(100));
         };
+    }
+
+    public static KeptRecord keptRecord(RandomGenerator random) {
+        ShardId shard = ShardId.random(random);
+        List<NodeId> nodes = Stream.generate(() -> NodeId.random(random)).limit(4).toList();
+        var transfer =
+                new SlotTransfer(
+                        SlotTransfer.Stage.values()[random.nextInt(3)],
+                        random.nextInt(99),
+                        ShardId.random(random),
+                        slots(random),
+                        random.nextInt(99));
+        var record =
+                new ShardRecord(
+                        shard,
+                        random.nextInt(99),
+                        random.nextInt(99),
+                        random.nextBoolean(),
+                        nodes.getFirst(),
+                        nodes.stream()
+                                .limit(random.nextInt(4))
+                                .map(node -> new Member(node, random.nextLong(Long.MAX_VALUE)))
+                                .toList(),
+                        1 + random.nextInt(3),
+                        nodes.subList(0, 3),
+                        random.nextBoolean() ? List.of() : nodes.subList(1, 4),
+                        slots(random),
+                        Collections.nCopies(random.nextInt(3), transfer),
+                        random.nextInt(3));
+        return new KeptRecord(
+                shard,
+                random.nextInt(99),
+                random.nextInt(5) == 0 ? null : record,
+                random.nextBoolean());
     }
 
     public static Ping ping(RandomGenerator random) {

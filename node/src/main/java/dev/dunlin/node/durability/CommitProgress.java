@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.durability;
 
-/// How much of the replication log the in-sync set of a lossless shard has acknowledged (ADR 36).
+/// How much of the replication log the in-sync set of a lossless shard has acknowledged (ADR 37).
 ///
 /// Thread: called on the node's loop.
 public interface CommitProgress {

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 /// | the disk | The writes become as durable as `appendfsync` promises. | SEND |
 /// | the disk | The append-only file is turned off. | SEND |
 /// | the disk | The disk fails, and the client has only read (ADR 13). | SEND |
-/// | the commit | All members of the in-sync set acknowledge the writes, or those that do not are dropped (ADR 36). | SEND |
+/// | the commit | All members of the in-sync set acknowledge the writes, or those that do not are dropped (ADR 37). | SEND |
 /// | the commit | Lossless mode is switched off. | SEND |
 /// | the commit | The node loses its term. | ABORT |
 /// | any | The connection is closed: by the client, by a limit, or at shutdown. | The caller drops the reply. |

@@ -49,7 +49,7 @@ final class MigrationSource implements TargetLink.Listener {
     private final SlotCopy copy;
     private @Nullable TargetLink link;
 
-    /// Whether the slots are offered in the shard's record, which then decides the migration (ADR 36).
+    /// Whether the slots are offered in the shard's record, which then decides the migration (ADR 37).
     private boolean offered;
 
     /// The state in which a test wants the migration to pause, and what it would do next.

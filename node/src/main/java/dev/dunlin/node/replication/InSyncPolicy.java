@@ -4,7 +4,7 @@ package dev.dunlin.node.replication;
 import dev.dunlin.clusterbus.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/// What lossless mode demands of replication (ADR 36). The defaults are those of asynchronous mode.
+/// What lossless mode demands of replication (ADR 37). The defaults are those of asynchronous mode.
 ///
 /// Thread: called on the node's loop.
 public interface InSyncPolicy {

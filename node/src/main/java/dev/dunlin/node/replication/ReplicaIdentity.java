@@ -4,7 +4,7 @@ package dev.dunlin.node.replication;
 import dev.dunlin.clusterbus.model.Member;
 import org.jspecify.annotations.Nullable;
 
-/// Who a replica is in lossless mode. It says so before PSYNC and in every acknowledgement (ADR 36).
+/// Who a replica is in lossless mode. It says so before PSYNC and in every acknowledgement (ADR 37).
 ///
 /// @param term that of the newest record on its disk, which names the receiver as the primary
 public record ReplicaIdentity(Member member, long term) {

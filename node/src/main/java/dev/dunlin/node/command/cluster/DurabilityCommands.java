@@ -10,7 +10,7 @@ import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.nio.charset.StandardCharsets;
 
-/// CLUSTER DURABILITY, which shows and changes lossless mode for this node's shard (ADR 36).
+/// CLUSTER DURABILITY, which shows and changes lossless mode for this node's shard (ADR 37).
 ///
 /// `DURABILITY STATUS | LOSSLESS [MIN-COPIES n] | ASYNC | RELEASE node-id | ACCEPT-LOSS`
 ///

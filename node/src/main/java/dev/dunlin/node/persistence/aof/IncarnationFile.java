@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The file `incarnation` beside the append-only files: `<incarnation> <offset>` and a line feed.
 ///
-/// It exists only while these files have every write that the incarnation has acknowledged in lossless mode (ADR 36).
+/// It exists only while these files have every write that the incarnation has acknowledged in lossless mode (ADR 37).
 ///
 /// Thread: any, one at a time. Every method may wait for the disk.
 public final class IncarnationFile {

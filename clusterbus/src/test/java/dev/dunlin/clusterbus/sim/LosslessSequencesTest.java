@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.sim;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.clusterbus.engine.ClusterCommand;
+import dev.dunlin.clusterbus.engine.CommandResult;
+import dev.dunlin.clusterbus.testkit.Repetition;
+import dev.dunlin.clusterbus.testkit.Seeds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/// One sequence of faults each, in a lossless cluster of three shards. Node 0 is the primary of slot 0 and node 3 its replica; node 1 is
+/// another primary and node 4 its replica. [LosslessInvariant] is checked all the time.
+class LosslessSequencesTest {
+    private static final int SEEDS = Repetition.of(2, 30);
+
+    private static SimCluster start(long seed) {
+        var cluster = LosslessScenarios.start(seed, 3, 1, SimCluster.config(), true, 1);
+        write(cluster);
+        return cluster;
+    }
+
+    /// Waits until further writes of slot 0 are acknowledged.
+    private static void write(SimCluster cluster) {
+        int before = cluster.lossless.acknowledgedWrites(0);
+        cluster.runUntil(() -> cluster.lossless.acknowledgedWrites(0) > before + 1, 30, SECONDS);
+    }
+
+    private static void assertHeals(SimCluster cluster) {
+        cluster.runUntilAllAgree(30, SECONDS);
+        write(cluster);
+    }
+
+    private static void assertDown(SimCluster cluster, long ms) {
+        for (long passed = 0; passed < ms; passed += 100) {
+            cluster.runFor(100);
+            assertThat(cluster.serving(0)).isNull();
+        }
+    }
+
+    @Test
+    void givenAPrimary_whenItRestartsAtOnceWithoutItsFilesOrAsABlankNode_thenItsReplicaServes() {
+        Seeds.forEachSeed(
+                SEEDS,
+                seed -> {
+                    var cluster = start(seed);
+                    cluster.kill(cluster.node(0));
+                    cluster.node(0).host.loseFiles();
+                    if (seed % 2 == 0) {
+                        cluster.restart(cluster.node(0));
+                    } else {
+                        cluster.addBlankAt(cluster.node(0));
+                    }
+                    cluster.runUntil(() -> cluster.serving(0) == cluster.node(3), 2, SECONDS);
+                    write(cluster);
+                });
+    }
+
+    @Test
+    void
+            givenADroppedReplica_whenEveryOtherShardFailsOverAndThePrimaryDies_thenTheShardWaitsForIt() {
+        Seeds.forEachSeed(
+                SEEDS,
+                seed -> {
+                    var cluster = start(seed);
+                    cluster.isolate(cluster.node(3));
+                    write(cluster);
+                    for (int other = 1; other <= 2 && seed % 2 == 0; other++) {
+                        SimNode replica = cluster.node(other + 3);
+                        cluster.kill(cluster.node(other));
+                        cluster.runUntil(replica::serves, 10, SECONDS);
+                        cluster.restart(cluster.node(other));
+                        cluster.runFor(3_000);
+                    }
+                    cluster.kill(cluster.node(0));
+                    cluster.healAll();
+
+                    assertDown(cluster, 5_000);
+
+                    cluster.restart(cluster.node(0));
+                    assertHeals(cluster);
+                });
+    }
+
+    @Test
+    void givenACandidate_whenItFreezesAtAnyStepOfItsElection_thenLaterWritesAreKept() {
+        Seeds.forEachSeed(
+                Repetition.of(8, 80),
+                seed -> {
+                    var cluster = start(seed);
+                    SimNode candidate = cluster.node(3);
+                    candidate.command(
+                            new ClusterCommand.Failover(ClusterCommand.FailoverMode.FORCE));
+                    cluster.runFor(seed * 3 % 32);
+                    cluster.freeze(candidate);
+                    cluster.runFor(6_000);
+                    cluster.thaw(candidate);
+                    assertHeals(cluster);
+                });
+    }
+
+    @Test
+    void
+            givenAMigration_whenEitherSideDiesAtAnyStepWithItsReplicaCutOff_thenOneShardHasAllWrites() {
+        Seeds.forEachSeed(
+                Repetition.of(10, 160),
+                seed -> {
+                    var cluster = start(seed);
+                    SimNode victim = cluster.node((int) seed % 2);
+                    assertThat(
+                                    LosslessMigration.begin(
+                                            cluster, 0, cluster.node(0), cluster.node(1)))
+                            .isTrue();
+                    cluster.runFor(seed * 11 % 120);
+                    cluster.replicasOf(victim).forEach(cluster::isolate);
+                    cluster.runFor(seed % 3 * 10);
+                    cluster.powerOff(victim);
+                    cluster.runFor(2_000);
+                    cluster.healAll();
+                    cluster.runFor(3_000);
+                    cluster.restart(victim);
+                    assertHeals(cluster);
+                });
+    }
+
+    @Test
+    void givenAPowerCutOfAllNodes_whenTheyStartInAnyOrder_thenEveryShardServesAgain() {
+        Seeds.forEachSeed(
+                Repetition.of(4, 120),
+                seed -> {
+                    var cluster = start(seed);
+                    var nodes = new ArrayList<>(cluster.nodes());
+                    nodes.forEach(cluster::powerOff);
+                    var random = new SplittableRandom(seed);
+                    while (!nodes.isEmpty()) {
+                        cluster.restart(nodes.remove(random.nextInt(nodes.size())));
+                        cluster.runFor(random.nextInt(2_000));
+                    }
+                    assertHeals(cluster);
+                });
+    }
+
+    @Test
+    void givenAForgottenPrimary_whenItStarts_thenItNeverServes() {
+        var cluster = start(1);
+        SimNode old = cluster.node(0);
+        cluster.kill(old);
+        cluster.runFor(5_000);
+        old.retired = true;
+        for (SimNode node : cluster.nodes().subList(1, 6)) {
+            assertThat(node.command(new ClusterCommand.Forget(old.id().value())))
+                    .isEqualTo(CommandResult.OK);
+        }
+
+        cluster.restart(old);
+
+        for (int i = 0; i < 100; i++) {
+            cluster.runFor(100);
+            assertThat(old.serves()).isFalse();
+        }
+    }
+
+    @Test
+    void givenMemoryStrength_whenAllMembersCrash_thenTheShardStaysDownUntilTheLossIsAccepted() {
+        var cluster = LosslessScenarios.start(1, 3, 1, SimCluster.config(), false, 1);
+        write(cluster);
+        List<SimNode> shard = List.of(cluster.node(0), cluster.node(3));
+        shard.forEach(cluster::powerOff);
+        shard.forEach(cluster::restart);
+
+        assertDown(cluster, 5_000);
+
+        cluster.lossless.givenUp(Objects.requireNonNull(cluster.node(3).view().inSync().record()));
+        assertThat(cluster.node(3).command(new ClusterCommand.AcceptLoss()))
+                .isEqualTo(CommandResult.OK);
+        assertHeals(cluster);
+        assertThat(
+                        Objects.requireNonNull(cluster.node(0).view().inSync().record())
+                                .lossesAccepted())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void givenAKilledPrimary_whenItsReplicaTakesOver_thenWritesAreCommittedInAboutALease() {
+        Seeds.forEachSeed(
+                SEEDS,
+                seed -> {
+                    var cluster = start(seed);
+                    cluster.kill(cluster.node(0));
+                    cluster.runUntil(
+                            () -> cluster.node(3).host.inSync.tracker.committed() >= 0,
+                            550,
+                            MILLISECONDS);
+                });
+    }
+}
