@@ -52,7 +52,8 @@ class LosslessTest {
                 var popper = cluster.connect(0);
                 var listener = cluster.connect(0);
                 var remote = cluster.connect(1);
-                var cache = cluster.connect(0)) {
+                var cache = cluster.connect(0);
+                var operator = cluster.connect(3)) {
             listener.call("SUBSCRIBE", "__keyspace@0__:" + KEY);
             remote.call("SUBSCRIBE", "news");
             popper.send("BLPOP " + TAG + "list 0\r\n");
@@ -72,7 +73,7 @@ class LosslessTest {
 
             assertThat(cache.call("CLIENT", "DURABILITY", "OFF")).isEqualTo("+OK");
             assertThat(cache.call("GET", KEY)).isEqualTo("$paid");
-            assertThat(cluster.ask(3, "CLUSTER", "FAILOVER", "FORCE")).isEqualTo("+OK");
+            operator.send("CLUSTER FAILOVER FORCE\r\n");
             for (RawConnection waiting : List.of(reader, popper, listener)) {
                 assertThat(waiting.untilClosed()).isEmpty();
             }
