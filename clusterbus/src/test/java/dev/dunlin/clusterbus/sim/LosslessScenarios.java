@@ -218,7 +218,7 @@ final class LosslessScenarios {
         replicas.forEach(replica -> replica.host.linkCut = true);
         cluster.runFor(primary.config.leaseMs() * 3 / 4 + random.nextInt(150));
         replicas.forEach(replica -> replica.host.linkCut = false);
-        cluster.runFor(random.nextInt(2) * random.nextInt(600));
+        cluster.runFor(random.nextBoolean() ? 0 : random.nextInt(600));
         hit(primary);
     }
 
