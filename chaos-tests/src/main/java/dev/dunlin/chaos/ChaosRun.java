@@ -2,8 +2,10 @@
 package dev.dunlin.chaos;
 
 import dev.dunlin.chaos.cluster.ClusterSettings;
+import dev.dunlin.chaos.cluster.Durability;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
+import dev.dunlin.chaos.kubernetes.KubernetesTarget;
 import dev.dunlin.chaos.report.Report;
 import dev.dunlin.chaos.run.AllTargets;
 import dev.dunlin.chaos.run.Clusters;
@@ -135,6 +137,13 @@ public final class ChaosRun implements Callable<Integer> {
     private int replicas = 1;
 
     @Option(
+            names = "--durability",
+            paramLabel = "MODE",
+            description =
+                    "async, or lossless, which allows no loss. For comparison, async-strict checks async replication in the same way, and async-wait adds WAIT 1 to each operation. Default: async.")
+    private String durabilityName = Durability.ASYNC.word();
+
+    @Option(
             names = "--directive",
             paramLabel = "NAME=VALUE",
             description =
@@ -228,11 +237,42 @@ public final class ChaosRun implements Callable<Integer> {
             throw options.usage(
                     "a scenario has its own traffic and fault; leave out --scenario, or --workload, --minutes and --faults");
         }
+        boolean strict = durability().isStrict();
+        if (strict) {
+            requireStrictRunPossible();
+        }
         boolean onlyScenarioFaults =
                 nemeses.stream().noneMatch(name -> Scenarios.ofNemesis(name).isEmpty());
         boolean mixed =
-                scenarios.isEmpty() && (mix.isGiven() || target != null || !onlyScenarioFaults);
+                scenarios.isEmpty()
+                        && (strict || mix.isGiven() || target != null || !onlyScenarioFaults);
         return ExitCode.of(mixed ? runMix() : runScenarios());
+    }
+
+    private Durability durability() {
+        return options.named(
+                        "durability",
+                        List.of(durabilityName),
+                        name ->
+                                Stream.of(Durability.values())
+                                        .filter(mode -> mode.word().equals(name))
+                                        .toList(),
+                        Stream.of(Durability.values()).map(Durability::word))
+                .getFirst();
+    }
+
+    private void requireStrictRunPossible() {
+        String option = "--durability " + durabilityName;
+        if (!scenarios.isEmpty()) {
+            throw options.usage(option + " needs a mix; leave out --scenario");
+        }
+        if (KubernetesTarget.NAME.equals(target != null ? target : environment)) {
+            throw options.usage(option + " needs the target docker, netns or process");
+        }
+        if (!directives.getOrDefault("appendonly", "yes").equals("yes")
+                || !directives.getOrDefault("appendfsync", "always").equals("always")) {
+            throw options.usage(option + " needs appendonly=yes and appendfsync=always");
+        }
     }
 
     private Verdict runMix() throws IOException {
@@ -251,7 +291,8 @@ public final class ChaosRun implements Callable<Integer> {
                 new MixRounds(
                         wanted,
                         where,
-                        new ClusterSettings(3, replicas, nodeTimeoutMs, all),
+                        new ClusterSettings(3, replicas, nodeTimeoutMs, all)
+                                .withDurability(durability()),
                         report,
                         server -> replay(server, where));
         try (var clusters =
@@ -315,6 +356,8 @@ public final class ChaosRun implements Callable<Integer> {
                         "bin/dev chaos --target " + where + ServerOptions.optionFor(server));
         command.append(nodeTimeoutMs == 1000 ? "" : " --node-timeout " + nodeTimeoutMs);
         command.append(replicas == 1 ? "" : " --replicas " + replicas);
+        Durability mode = durability().on(server.kind());
+        command.append(mode.isStrict() ? " --durability " + mode.word() : "");
         directives.forEach((name, value) ->
                 command.append(" --directive ").append(ServerOptions.quoted(name + "=" + value)));
         return command.toString();

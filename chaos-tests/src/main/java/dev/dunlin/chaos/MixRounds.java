@@ -60,6 +60,7 @@ final class MixRounds {
         possible =
                 mix.types().stream()
                         .filter(type -> AllTargets.capabilities(target).containsAll(type.needs()))
+                        .filter(type -> type.isAllowedIn(plain.options().durability()))
                         .toList();
         ClusterSettings withDisks = needs(Capability.DISK) ? plain.withDisks(DISK_BYTES) : plain;
         settings = needs(Capability.CLOCK) ? withDisks.withFakeClock() : withDisks;
@@ -71,17 +72,28 @@ final class MixRounds {
         Porcupine.obstacle().ifPresent(reason -> report.notRun("Porcupine: " + reason));
         List<String> missing =
                 mix.types().stream()
-                        .filter(type -> !possible.contains(type))
+                        .filter(type -> !AllTargets.capabilities(target).containsAll(type.needs()))
                         .map(FaultType::name)
                         .toList();
         if (!missing.isEmpty()) {
             report.notRun(target + " cannot do here: " + String.join(", ", missing));
         }
+        List<String> excluded =
+                mix.types().stream()
+                        .filter(type -> !type.isAllowedIn(settings.options().durability()))
+                        .map(FaultType::name)
+                        .toList();
+        if (!excluded.isEmpty()) {
+            report.notRun(
+                    "lossless mode does not cover old copies of files: "
+                            + String.join(", ", excluded));
+        }
         boolean eachNameRuns =
                 mix.faultNames().stream()
                         .allMatch(name ->
                                 FaultTypes.named(name).stream().anyMatch(possible::contains));
-        if (!eachNameRuns || (!mix.fixedFaults().isEmpty() && !missing.isEmpty())) {
+        if (!eachNameRuns
+                || (!mix.fixedFaults().isEmpty() && possible.size() < mix.types().size())) {
             return report.end(Verdict.HARNESS);
         }
         long rounds = (long) mix.rounds() * repeat;
@@ -97,7 +109,7 @@ final class MixRounds {
                                         experiment,
                                         server,
                                         target,
-                                        settings,
+                                        settingsOf(server),
                                         seed,
                                         report.nextDir(server, experiment.name()),
                                         replay.apply(server) + mix.replayOptions(seed)),
@@ -146,7 +158,7 @@ final class MixRounds {
                                                                         Mix.lengthOf(schedule)),
                                                                 plan.server(),
                                                                 target,
-                                                                settings,
+                                                                plan.settings(),
                                                                 plan.seed(),
                                                                 dir,
                                                                 ""),
@@ -167,6 +179,10 @@ final class MixRounds {
                                     result.minimal() ? "minimal" : "not shown to be minimal"),
                     replay.apply(plan.server()) + mix.replayOptions(result.faults(), plan.seed()));
         }
+    }
+
+    private ClusterSettings settingsOf(ServerUnderTest server) {
+        return settings.withDurability(settings.options().durability().on(server.kind()));
     }
 
     private boolean needs(Capability capability) {

@@ -7,6 +7,7 @@ package dev.dunlin.chaos.history;
 /// @param environment name of the target
 /// @param originEpochMs Unix time of the history's time 0; only for reading logs side by side
 /// @param syncsAlways whether nodes write to disk before they acknowledge, so that a restart must lose nothing
+/// @param strict whether no acknowledged write may be lost, whatever the fault
 public record HistoryHeader(
         long seed,
         String scenario,
@@ -14,4 +15,17 @@ public record HistoryHeader(
         String environment,
         long nodeTimeoutMs,
         long originEpochMs,
-        boolean syncsAlways) {}
+        boolean syncsAlways,
+        boolean strict) {
+    /// The header of a run that is checked by the rules of asynchronous replication.
+    public HistoryHeader(
+            long seed,
+            String scenario,
+            String server,
+            String environment,
+            long nodeTimeoutMs,
+            long originEpochMs,
+            boolean syncsAlways) {
+        this(seed, scenario, server, environment, nodeTimeoutMs, originEpochMs, syncsAlways, false);
+    }
+}

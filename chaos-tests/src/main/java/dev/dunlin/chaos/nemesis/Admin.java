@@ -5,6 +5,7 @@ import dev.dunlin.chaos.client.Outcome;
 import dev.dunlin.chaos.client.Reply;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.DurabilityStatus;
 import dev.dunlin.chaos.cluster.NodeLine;
 import dev.dunlin.chaos.cluster.NodeProbe;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /// Queries and changes a cluster as its operator would, while any node may be down, paused or cut off. Thread: any.
 final class Admin {
@@ -108,7 +110,65 @@ final class Admin {
     boolean hasSecondCopy(ChaosNode node) {
         String id = myself(node).map(NodeLine::id).orElse("");
         return copiesOf(node, cluster.shardOf(node)).stream()
-                .anyMatch(other -> hasHeardFrom(other, id));
+                .anyMatch(other -> hasHeardFrom(other, id) && isMember(other, node));
+    }
+
+    /// {@return whether the files of a node that was just killed may be deleted}
+    ///
+    /// In lossless mode another fault may have made it the only member since [#hasSecondCopy] was asked.
+    boolean isDispensable(ChaosNode node) {
+        return !isLossless()
+                || FaultContext.others(node, cluster.members(cluster.shardOf(node))).stream()
+                        .anyMatch(other -> durability(other).isInSync());
+    }
+
+    boolean isLossless() {
+        return cluster.settings().isLossless();
+    }
+
+    /// One step of giving a new primary the mode of the cluster. {@return whether it has that mode}
+    boolean adoptMode(ChaosNode node) {
+        if (!isLossless() || durability(node).isLossless()) {
+            return true;
+        }
+        invoke(node, "CLUSTER", "DURABILITY", "LOSSLESS");
+        return false;
+    }
+
+    /// One step of releasing a primary without slots. {@return whether no other shard needs it, and no migration is unfinished}
+    boolean release(ChaosNode leaving, String id) {
+        if (!isLossless()) {
+            return true;
+        }
+        List<ChaosNode> others = FaultContext.others(leaving, cluster.nodes());
+        others.forEach(other -> releaseOn(other, id));
+        return Stream.concat(others.stream(), Stream.of(leaving))
+                .allMatch(node -> {
+                    DurabilityStatus status = durability(node);
+                    return !status.fields().isEmpty()
+                            && !status.isMigrating()
+                            && (node.equals(leaving) || !status.needs(id));
+                });
+    }
+
+    /// Replicas get the command too, because they may be promoted.
+    private void releaseOn(ChaosNode node, String id) {
+        if (isLossless()) {
+            invoke(node, "CLUSTER", "DURABILITY", "RELEASE", id);
+        }
+    }
+
+    /// {@return whether a node is in the in-sync set, in its own view and in that of a peer; always true in other modes}
+    private boolean isMember(ChaosNode node, ChaosNode peer) {
+        return !isLossless()
+                || (durability(node).isInSync()
+                        && durability(peer).hasMember(myself(node).map(NodeLine::id).orElse("")));
+    }
+
+    private DurabilityStatus durability(ChaosNode node) {
+        try (NodeProbe probe = cluster.probe(node)) {
+            return probe.durability();
+        }
     }
 
     /// A restarted replica learns from its primary's heartbeats that it has caught up. After a node timeout without one, it would suspect the primary.
@@ -133,6 +193,9 @@ final class Admin {
                                 .filter(primary ->
                                         copiesOf(primary, shard).size()
                                                 == cluster.members(shard).size() - 1)
+                                .filter(primary ->
+                                        cluster.members(shard).stream()
+                                                .allMatch(node -> isMember(node, primary)))
                                 .isPresent());
     }
 
@@ -170,6 +233,7 @@ final class Admin {
     ///
     /// A node that still sees slots there keeps the id, because those slots would have no owner.
     boolean forgetOn(ChaosNode node, String id) {
+        releaseOn(node, id);
         List<NodeLine> view = view(node);
         return view.stream()
                 .filter(line -> line.id().equals(id))

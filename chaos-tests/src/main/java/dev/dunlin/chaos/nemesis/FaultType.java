@@ -2,6 +2,7 @@
 package dev.dunlin.chaos.nemesis;
 
 import dev.dunlin.chaos.cluster.Capability;
+import dev.dunlin.chaos.cluster.Durability;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -16,6 +17,14 @@ public record FaultType(
         Set<Capability> needs,
         String description,
         Function<FaultContext, Fault> prepare) {
+    /// {@return whether a run in this mode may use it}
+    ///
+    /// A node cannot tell an old copy of its files from the current ones, so lossless mode makes no promise about that. All strict modes
+    /// leave out the same faults, so that a seed gives them the same schedule.
+    public boolean isAllowedIn(Durability mode) {
+        return !mode.isStrict() || !name.startsWith("restart-old-");
+    }
+
     /// {@return whether it starts several JVMs, so that a plan uses it less often}
     boolean isCostly() {
         return needs.contains(Capability.LOCAL_TOOLS);

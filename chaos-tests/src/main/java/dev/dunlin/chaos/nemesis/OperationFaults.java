@@ -55,6 +55,10 @@ final class OperationFaults {
 
     static Fault removeNode(FaultContext context) {
         context.reserveOperation();
+        if (context.admin.isLossless()) {
+            // The replica may be a keeper, and a shard can replace only one lost keeper at a time.
+            context.reserve(Reservations.NODE_IDS);
+        }
         Admin admin = context.admin;
         Cluster cluster = context.cluster;
         return context.destructive(
@@ -122,8 +126,10 @@ final class OperationFaults {
                             "slot " + slot + " does not migrate away from " + node.name(),
                             () -> {
                                 if (admin.myself(node).filter(NodeLine::leads).isEmpty()) {
-                                    return cluster.nodes().stream()
-                                            .allMatch(other -> seesDrained(admin, other, id));
+                                    return admin.release(node, id)
+                                            && cluster.nodes().stream()
+                                                    .allMatch(
+                                                            other -> seesDrained(admin, other, id));
                                 }
                                 ownedSlot.set(true);
                                 if (!SlotMigration.isRunning(admin, node, id)) {
@@ -148,7 +154,7 @@ final class OperationFaults {
                 || admin.view(node).size() < admin.cluster.nodes().size()) {
             FaultContext.others(node, admin.cluster.nodes())
                     .forEach(other -> admin.meet(node, other));
-        } else if (!SlotMigration.isRunning(admin, node, id)) {
+        } else if (admin.adoptMode(node) && !SlotMigration.isRunning(admin, node, id)) {
             migration.start(admin);
         }
         return false;

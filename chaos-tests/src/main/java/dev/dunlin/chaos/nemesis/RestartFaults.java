@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /// Restarts of a node that has lost files.
@@ -54,8 +55,10 @@ final class RestartFaults {
                     Runnable inject =
                             () -> {
                                 node.kill();
-                                delete(node.dataDir(), Selection.ALL);
-                                sync(node.dataDir());
+                                if (admin.isDispensable(node)) {
+                                    delete(node.dataDir(), Selection.ALL);
+                                    sync(node.dataDir());
+                                }
                                 node.start();
                             };
                     return new Fault(
@@ -65,6 +68,9 @@ final class RestartFaults {
                             inject,
                             () -> {
                                 ProcessFaults.start(context.cluster, List.of(node));
+                                if (admin.isLossless() && admin.awaitId(node).equals(oldId)) {
+                                    return false;
+                                }
                                 admin.await(
                                         "shard " + context.shard + " has no primary",
                                         () -> admin.primaryOf(context.shard).isPresent());
@@ -108,18 +114,25 @@ final class RestartFaults {
                 context.random.nextBoolean()
                         ? 0
                         : context.random.nextLong(2 * context.nodeTimeoutMs()));
+        var changed = new AtomicBoolean();
         Runnable inject =
                 () -> {
                     node.kill();
-                    changeFiles.run();
-                    sync(node.dataDir());
+                    if (context.admin.isDispensable(node)) {
+                        changeFiles.run();
+                        sync(node.dataDir());
+                        changed.set(true);
+                    }
                 };
         return new Fault(
                 "restart",
                 node.name(),
                 detail,
                 inject,
-                ProcessFaults.kill(context.cluster, node).heal());
+                () -> {
+                    ProcessFaults.start(context.cluster, List.of(node));
+                    return changed.get();
+                });
     }
 
     private static void copy(Path from, Path to, Selection files) {

@@ -93,11 +93,12 @@ public final class ConsoleReport {
             line("replay: " + results.getFirst().plan().replay());
         }
         line(
-                "%s  %d %s, report: %s"
+                "%s  %d %s%s, report: %s"
                         .formatted(
                                 overall,
                                 results.size(),
                                 results.size() == 1 ? "run" : "runs",
+                                deciding.isEmpty() ? "" : Report.modeOf(deciding.getLast()),
                                 page));
     }
 

@@ -2,6 +2,7 @@
 package dev.dunlin.chaos.report;
 
 import dev.dunlin.chaos.cluster.ClusterSettings;
+import dev.dunlin.chaos.cluster.Durability;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.RunResult;
@@ -49,11 +50,26 @@ public final class Report {
                 "chaos: %s on %s, %s, seed %d"
                         .formatted(
                                 servers.stream()
-                                        .map(ServerUnderTest::label)
+                                        .map(server ->
+                                                label(
+                                                        server,
+                                                        settings.options()
+                                                                .durability()
+                                                                .on(server.kind())))
                                         .collect(Collectors.joining(", ")),
                                 target,
                                 nodes,
                                 seed));
+    }
+
+    private static String label(ServerUnderTest server, Durability mode) {
+        return server.label() + (mode.isStrict() ? " (" + mode.word() + ")" : "");
+    }
+
+    /// {@return the words that name a run's mode after a list of other facts; none for the default}
+    static String modeOf(RunResult result) {
+        Durability mode = result.plan().settings().options().durability();
+        return mode.isStrict() ? ", durability " + mode.word() : "";
     }
 
     /// {@return the directory for the files of the next run}

@@ -39,7 +39,7 @@ final class RunSection {
         claims(out, result.claims());
         out.append("<pre>").append(Html.escape(result.plan().replay())).append("</pre>\n");
         out.append("<p class=\"sub\">Seed ").append(result.plan().seed());
-        out.append(", ").append(Html.escape(result.plan().target()));
+        out.append(", ").append(Html.escape(result.plan().target())).append(Report.modeOf(result));
         out.append(", node timeout ").append(result.plan().settings().nodeTimeoutMs());
         out.append(" ms. <a href=\"")
                 .append(folder)

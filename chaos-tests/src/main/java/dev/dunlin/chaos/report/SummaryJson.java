@@ -28,6 +28,7 @@ final class SummaryJson {
         run.put("server", result.plan().server().label());
         run.put("environment", result.plan().target());
         run.put("nodeTimeoutMs", result.plan().settings().nodeTimeoutMs());
+        run.put("durability", result.plan().settings().options().durability().word());
         run.put("seed", result.plan().seed());
         run.put("verdict", result.verdict().name());
         run.put("durationMs", result.durationMs());

@@ -9,6 +9,7 @@ import dev.dunlin.chaos.checker.LossRules;
 import dev.dunlin.chaos.checker.Model;
 import dev.dunlin.chaos.checker.MonotonicEpoch;
 import dev.dunlin.chaos.checker.ReplicaReads;
+import dev.dunlin.chaos.checker.StrictRules;
 import dev.dunlin.chaos.checker.Terms;
 import dev.dunlin.chaos.checker.Violation;
 import dev.dunlin.chaos.cluster.ServerKind;
@@ -156,16 +157,25 @@ public final class HistoryJudge {
         List<Violation> confirmed = rules.confirmedButLost();
         measures.put(Measure.SERVED_BY_OLD_PRIMARY, (double) late.size());
         measures.put(Measure.CONFIRMED_LOST, (double) confirmed.size());
-        add(
-                "C3",
-                "only a replaced primary loses what it acknowledged",
-                lost.size() + " writes lost",
-                rules.notReplaced());
-        add(
-                "C3",
-                "what it loses is a suffix of its acknowledgements",
-                "longest window %.0f ms".formatted(rules.longestWindowMs()),
-                rules.holes());
+        boolean strict = history.header().strict();
+        if (strict) {
+            add(
+                    "lossless",
+                    "no acknowledged write is lost",
+                    lost.size() + " writes lost",
+                    StrictRules.losses(journals));
+        } else {
+            add(
+                    "C3",
+                    "only a replaced primary loses what it acknowledged",
+                    lost.size() + " writes lost",
+                    rules.notReplaced());
+            add(
+                    "C3",
+                    "what it loses is a suffix of its acknowledgements",
+                    "longest window %.0f ms".formatted(rules.longestWindowMs()),
+                    rules.holes());
+        }
         add("C4", "nothing is lost that WAIT confirmed on all replicas", "", confirmed);
         add("C2", "a replaced primary answers nothing after the new one has", "", late);
         add(
@@ -174,9 +184,8 @@ public final class HistoryJudge {
                 "",
                 journals.violations());
         checked =
-                rules.remaining().stream()
-                        .filter(each -> Model.of(each.workload()).isPresent())
-                        .toList();
+                (strict ? StrictRules.operations(history) : rules.remaining())
+                        .stream().filter(each -> Model.of(each.workload()).isPresent()).toList();
         History.group(checked, Operation::workload).forEach(this::judgeWorkload);
     }
 

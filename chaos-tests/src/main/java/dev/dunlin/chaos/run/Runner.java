@@ -73,7 +73,8 @@ public final class Runner {
                         plan.target(),
                         plan.settings().nodeTimeoutMs(),
                         System.currentTimeMillis(),
-                        syncsAlways);
+                        syncsAlways,
+                        plan.settings().options().durability().isStrict());
         var stalls = new StallMeter();
         List<Claim> finalClaims = new ArrayList<>();
         Optional<String> unsettled;

@@ -6,6 +6,7 @@ import dev.dunlin.chaos.client.RawRespClient;
 import dev.dunlin.chaos.client.Reply;
 import dev.dunlin.chaos.cluster.ChaosNode;
 import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.Durability;
 import dev.dunlin.chaos.history.Event;
 import dev.dunlin.chaos.history.Recorder;
 import java.time.Duration;
@@ -18,9 +19,13 @@ import java.util.Optional;
 /// After an unknown outcome it continues under a new process number, since the old operation may still be running.
 /// Thread: one owner.
 public final class JudgedClient implements KeyClient {
+    /// Its timeout is shorter than that of any client.
+    private static final List<String> WAIT = Request.command("WAIT", 1, 500);
+
     private final Recorder recorder;
     private final RawRespClient socket;
     private final String node;
+    private final boolean waits;
     private int process;
 
     /// A request in flight, or one that is already decided because it could not be sent.
@@ -28,6 +33,12 @@ public final class JudgedClient implements KeyClient {
 
     /// A client that talks to the node called `node` through `socket`, which it owns.
     public JudgedClient(Recorder recorder, RawRespClient socket, String node) {
+        this(recorder, socket, node, false);
+    }
+
+    /// @param waits whether WAIT follows each journal entry
+    private JudgedClient(Recorder recorder, RawRespClient socket, String node, boolean waits) {
+        this.waits = waits;
         this.recorder = recorder;
         this.socket = socket;
         this.node = node;
@@ -40,7 +51,8 @@ public final class JudgedClient implements KeyClient {
         this(
                 recorder,
                 new RawRespClient(node.address(), cluster.target().clientAddress(group), timeout),
-                node.name());
+                node.name(),
+                cluster.settings().options().durability() == Durability.ASYNC_WAIT);
     }
 
     /// {@return the journal of the slot that a key is in}
@@ -79,6 +91,12 @@ public final class JudgedClient implements KeyClient {
         request.commands().forEach(_ -> replies.add(pending.unsent.orElseGet(socket::receive)));
         Outcome last =
                 request.journaled() ? pending.unsent.orElseGet(socket::receive) : replies.getLast();
+        Outcome outcome = replies.isEmpty() ? last : combined(request, replies);
+        if (waits && request.journaled()) {
+            Outcome waited = pending.unsent.orElseGet(socket::receive);
+            last = afterWait(last, waited);
+            outcome = afterWait(outcome, waited);
+        }
         int position =
                 !request.journaled()
                         ? Event.NO_ENTRY
@@ -87,7 +105,6 @@ public final class JudgedClient implements KeyClient {
                             case Outcome.Fail _ -> Event.ENTRY_REFUSED;
                             default -> Event.ENTRY_UNKNOWN;
                         };
-        Outcome outcome = replies.isEmpty() ? last : combined(request, replies);
         String result =
                 outcome instanceof Outcome.Ok(Reply reply) ? request.result().apply(reply) : null;
         Event.Kind kind =
@@ -124,8 +141,17 @@ public final class JudgedClient implements KeyClient {
         if (request.journaled()) {
             commands.add(
                     Request.command("RPUSH", journalOf(request.key(), recorder), invoke.index()));
+            if (waits) {
+                commands.add(WAIT);
+            }
         }
         return new Pending(request, invoke, socket.sendAll(commands));
+    }
+
+    /// {@return the outcome; a success that WAIT has not confirmed becomes unknown}
+    static Outcome afterWait(Outcome outcome, Outcome waited) {
+        boolean confirmed = waited instanceof Outcome.Ok(Reply.Int(long replicas)) && replicas > 0;
+        return confirmed || !outcome.isOk() ? outcome : new Outcome.Info("no replica confirmed it");
     }
 
     /// {@return what the replies to the commands of one request prove}

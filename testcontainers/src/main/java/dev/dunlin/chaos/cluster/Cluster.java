@@ -189,11 +189,11 @@ public final class Cluster implements AutoCloseable {
     }
 
     /// Waits until every running node agrees that all slots are served, each by one reachable primary, and every running
-    /// replica is in sync.
+    /// replica is in sync. In lossless mode those replicas are members of the in-sync sets, and no migration is unfinished.
     ///
     /// @return what is still wrong when time is up; empty when all is well
     public Optional<String> awaitConverged(Duration limit) {
-        return ClusterFormation.awaitConverged(this, limit);
+        return ClusterFormation.awaitConverged(this, limit, settings.isLossless());
     }
 
     /// Waits for a condition, looking every 10 ms.

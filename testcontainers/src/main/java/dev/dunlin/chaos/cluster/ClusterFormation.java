@@ -17,6 +17,9 @@ final class ClusterFormation {
     /// be repeated, and six processes that start at once can keep a small machine busy for seconds.
     private static final Duration COMMAND = Duration.ofSeconds(20);
 
+    /// Time limit for switching one shard to lossless mode.
+    private static final Duration SWITCHING = Duration.ofSeconds(30);
+
     private ClusterFormation() {}
 
     static void run(Cluster cluster, Duration limit) {
@@ -27,7 +30,42 @@ final class ClusterFormation {
         } finally {
             probes.forEach(NodeProbe::close);
         }
-        Optional<String> problem = awaitConverged(cluster, limit);
+        requireConverged(cluster, limit, false);
+        if (cluster.settings().isLossless()) {
+            cluster.nodes().forEach(node -> switchToLossless(cluster, node));
+            requireConverged(cluster, limit, true);
+        }
+    }
+
+    /// A switch may be refused for a moment, or given up, so the command is repeated. A replica follows its primary.
+    private static void switchToLossless(Cluster cluster, ChaosNode node) {
+        try (NodeProbe probe = cluster.probe(node, COMMAND)) {
+            List<Outcome> replies = new ArrayList<>();
+            boolean switched =
+                    Cluster.await(
+                            SWITCHING,
+                            Duration.ofMillis(100),
+                            () -> {
+                                if (probe.durability().isLossless()
+                                        || probe.myself()
+                                                .filter(line -> !line.isPrimary())
+                                                .isPresent()) {
+                                    return true;
+                                }
+                                replies.add(probe.invoke("CLUSTER", "DURABILITY", "LOSSLESS"));
+                                return false;
+                            });
+            if (!switched) {
+                throw new HarnessException(
+                        node.name()
+                                + " does not switch to lossless mode; its last reply: "
+                                + replies.getLast());
+            }
+        }
+    }
+
+    private static void requireConverged(Cluster cluster, Duration limit, boolean lossless) {
+        Optional<String> problem = awaitConverged(cluster, limit, lossless);
         if (problem.isPresent()) {
             throw new HarnessException("the cluster does not form: " + problem.get());
         }
@@ -112,7 +150,7 @@ final class ClusterFormation {
         return String.join(" | ", lines.subList(Math.max(0, lines.size() - 4), lines.size()));
     }
 
-    static Optional<String> awaitConverged(Cluster cluster, Duration limit) {
+    static Optional<String> awaitConverged(Cluster cluster, Duration limit, boolean lossless) {
         List<NodeProbe> probes = new ArrayList<>();
         var problem = new String[] {"nothing looked at"};
         try {
@@ -124,7 +162,7 @@ final class ClusterFormation {
                             () -> {
                                 problem[0] =
                                         cluster.settings().options().clustered()
-                                                ? problem(probes)
+                                                ? problem(probes, lossless)
                                                 : silence(probes.getFirst());
                                 return problem[0].isEmpty();
                             });
@@ -138,7 +176,7 @@ final class ClusterFormation {
         return probe.ask("PING").isPresent() ? "" : probe.node().name() + " does not answer PING";
     }
 
-    private static String problem(List<NodeProbe> probes) {
+    private static String problem(List<NodeProbe> probes, boolean lossless) {
         List<NodeProbe> running =
                 probes.stream().filter(probe -> probe.node().isRunning()).toList();
         Map<String, NodeLine> truth = new HashMap<>();
@@ -155,11 +193,24 @@ final class ClusterFormation {
         }
         for (NodeProbe probe : running) {
             String problem = problemSeenBy(probe, truth);
+            if (problem.isEmpty() && lossless) {
+                problem = inSyncProblem(probe, truth);
+            }
             if (!problem.isEmpty()) {
                 return probe.node().name() + ": " + problem;
             }
         }
         return "";
+    }
+
+    private static String inSyncProblem(NodeProbe probe, Map<String, NodeLine> truth) {
+        String id = probe.myself().map(NodeLine::id).orElse("");
+        List<String> replicas =
+                truth.values().stream()
+                        .filter(line -> line.primaryId().equals(id))
+                        .map(NodeLine::id)
+                        .toList();
+        return probe.durability().problem(replicas).orElse("");
     }
 
     private static String problemSeenBy(NodeProbe probe, Map<String, NodeLine> truth) {

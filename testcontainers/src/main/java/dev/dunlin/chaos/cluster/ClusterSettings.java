@@ -23,8 +23,13 @@ public record ClusterSettings(
     /// @param diskBytes size of each node's private disk; 0 for none
     /// @param fakeClock whether the wall clock of a node can be changed
     /// @param launcher a program that starts the server, such as `env` or `prlimit`, with its arguments
+    /// @param durability the mode of all shards
     public record Options(
-            boolean clustered, long diskBytes, boolean fakeClock, List<String> launcher) {}
+            boolean clustered,
+            long diskBytes,
+            boolean fakeClock,
+            List<String> launcher,
+            Durability durability) {}
 
     /// Checks the bounds: it takes at least three primaries to agree on a failure.
     public ClusterSettings {
@@ -53,24 +58,35 @@ public record ClusterSettings(
                 replicas,
                 nodeTimeoutMs,
                 directives,
-                new Options(true, 0, false, List.of()));
+                new Options(true, 0, false, List.of(), Durability.ASYNC));
     }
 
     /// {@return the settings of one node without cluster mode}
     public static ClusterSettings standalone(Map<String, String> directives) {
-        return new ClusterSettings(1, 0, 1000, directives, new Options(false, 0, false, List.of()));
+        return new ClusterSettings(
+                1, 0, 1000, directives, new Options(false, 0, false, List.of(), Durability.ASYNC));
     }
 
     /// {@return a copy in which each node has a private disk of this size}
     public ClusterSettings withDisks(long bytes) {
         return with(
-                new Options(options.clustered(), bytes, options.fakeClock(), options.launcher()));
+                new Options(
+                        options.clustered(),
+                        bytes,
+                        options.fakeClock(),
+                        options.launcher(),
+                        options.durability()));
     }
 
     /// {@return a copy in which each node has a wall clock of its own}
     public ClusterSettings withFakeClock() {
         return with(
-                new Options(options.clustered(), options.diskBytes(), true, options.launcher()));
+                new Options(
+                        options.clustered(),
+                        options.diskBytes(),
+                        true,
+                        options.launcher(),
+                        options.durability()));
     }
 
     /// {@return a copy in which this program starts each server}
@@ -80,7 +96,24 @@ public record ClusterSettings(
                         options.clustered(),
                         options.diskBytes(),
                         options.fakeClock(),
-                        List.copyOf(launcher)));
+                        List.copyOf(launcher),
+                        options.durability()));
+    }
+
+    /// {@return a copy with this mode}
+    public ClusterSettings withDurability(Durability mode) {
+        return with(
+                new Options(
+                        options.clustered(),
+                        options.diskBytes(),
+                        options.fakeClock(),
+                        options.launcher(),
+                        mode));
+    }
+
+    /// {@return whether the shards are in lossless mode}
+    public boolean isLossless() {
+        return options.durability() == Durability.LOSSLESS;
     }
 
     /// {@return the number of nodes}

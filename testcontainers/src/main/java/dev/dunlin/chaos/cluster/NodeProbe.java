@@ -64,6 +64,11 @@ public final class NodeProbe implements AutoCloseable {
                 .findFirst();
     }
 
+    /// {@return the state of the node's shard in lossless mode}
+    public DurabilityStatus durability() {
+        return DurabilityStatus.parse(ask("CLUSTER", "DURABILITY", "STATUS").orElse(""));
+    }
+
     @Override
     public void close() {
         client.close();
