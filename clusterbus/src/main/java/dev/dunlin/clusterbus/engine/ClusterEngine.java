@@ -5,9 +5,9 @@ import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.PersistedState;
-import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// The cluster's rules and nothing else: no socket, file, clock, thread or randomness of its own.
 ///
@@ -25,10 +25,8 @@ public final class ClusterEngine {
     private final WriteLease lease;
     private final ClusterState state;
 
-    /// This node's slots in the last view.
-    private SlotSet shownSlots = SlotSet.EMPTY;
-
-    private long shownSerial;
+    /// The last view that was published.
+    private @Nullable ClusterView shown;
 
     private final FailoverElection election;
     private final ManualFailover manualFailover;
@@ -305,17 +303,13 @@ public final class ClusterEngine {
                                 StateFile.save(core.table, core.records.all()),
                                 core.outbox.wantsSync())
                         : null;
-        Effect.PublishView view =
-                core.outbox.wantsView() ? new Effect.PublishView(views.build()) : null;
-        return core.outbox.take(persist, view, view != null && onlyLosesSlots(view.view()));
-    }
-
-    private boolean onlyLosesSlots(ClusterView view) {
-        SlotSet before = shownSlots;
-        shownSlots = view.me().slots();
-        // A change of lossless mode must be on disk before the data node sees it.
-        boolean sameRecord = shownSerial == view.inSync().serial();
-        shownSerial = view.inSync().serial();
-        return sameRecord && before.containsAll(shownSlots) && !before.equals(shownSlots);
+        if (!core.outbox.wantsView()) {
+            return core.outbox.take(null, persist, null);
+        }
+        ClusterView view = views.build();
+        ClusterView early =
+                persist == null || shown == null ? null : ViewBuilder.beforeSaving(shown, view);
+        shown = view;
+        return core.outbox.take(early, persist, view);
     }
 }

@@ -13,8 +13,8 @@ import dev.dunlin.clusterbus.wire.PublishBody;
 /// An action that the engine requests, to be carried out in the order of the list.
 ///
 /// Within one step the order is: [Persist] if there is one, [PromoteSelf] or [BeginHistory], the
-/// view, other effects on the data set, links and messages, then deliveries and answers. A view in
-/// which this node only loses slots comes before all of these.
+/// view, other effects on the data set, links and messages, then deliveries and answers. If this
+/// node only loses slots, a view without the new epochs comes before all of these.
 public sealed interface Effect {
     /// Write nodes.conf before any later effect is carried out.
     ///

@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.engine.Effect.Severity;
+import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.MessageCounts;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.wire.BusMessage;
@@ -156,16 +157,14 @@ final class Outbox {
 
     /// {@return all collected effects, in order; the outbox is empty afterwards}
     ///
-    /// @param onlyLosesSlots whether all that changes in the view is that this node loses slots.
-    ///     Clients have waited long enough in a failover by then, so such a view does not wait for
-    ///     the disk
+    /// @param early a view that does not wait for the disk; see [ViewBuilder#beforeSaving]
     List<Effect> take(
+            @Nullable ClusterView early,
             Effect.@Nullable Persist persist,
-            Effect.@Nullable PublishView view,
-            boolean onlyLosesSlots) {
+            @Nullable ClusterView view) {
         var effects = new ArrayList<Effect>(host.size() + links.size() + answers.size() + 2);
-        if (view != null && onlyLosesSlots) {
-            effects.add(view);
+        if (early != null) {
+            effects.add(new Effect.PublishView(early));
         }
         if (persist != null) {
             effects.add(persist);
@@ -180,8 +179,8 @@ final class Outbox {
                 effects.add(effect);
             }
         }
-        if (view != null && !onlyLosesSlots) {
-            effects.add(view);
+        if (view != null) {
+            effects.add(new Effect.PublishView(view));
         }
         for (Effect effect : host) {
             if (!readiesData(effect)) {

@@ -78,7 +78,7 @@ final class Roles {
             core.table.importing.clear();
             core.status = new HostStatus(0, primary.id(), HostStatus.Link.NO_DATA, 0);
         }
-        boolean wasPrimary = myself.isPrimary();
+
         myself.clear(NodeFlags.PRIMARY | NodeFlags.MIGRATE_TO);
         myself.set(NodeFlags.REPLICA);
         core.table.unbindAll(myself);
@@ -86,11 +86,9 @@ final class Roles {
         myself.shardId = primary.shardId;
         manualFailover.reset();
         core.outbox.host(follow(primary, fullSync));
-        core.outbox.save();
+        // A replica shows the epoch of its primary, which must not go back after a power cut.
+        core.outbox.saveAndSync();
         core.topologyChanged();
-        if (wasPrimary) {
-            core.outbox.saveAndSync();
-        }
         heartbeats.announceToAll();
         core.info("replicating primary=" + primary.id() + " fullSync=" + fullSync);
     }

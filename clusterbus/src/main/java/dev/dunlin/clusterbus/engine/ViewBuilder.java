@@ -4,10 +4,12 @@ package dev.dunlin.clusterbus.engine;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
+import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Builds views. Each shares with the one before it whatever did not change.
 final class ViewBuilder {
@@ -68,6 +70,33 @@ final class ViewBuilder {
                 manualFailover.writesPausedUntilMs(),
                 core.outbox.counts(),
                 lossless.view());
+    }
+
+    /// {@return what may be shown of `next` before it is on disk, or null} If this node only loses slots, its clients are redirected at
+    /// once: they have waited long enough in a failover. The epochs stay as they were, because a crash could take new ones back.
+    static @Nullable ClusterView beforeSaving(ClusterView shown, ClusterView next) {
+        SlotSet before = shown.me().slots();
+        NodeView me = next.me();
+        if (before.equals(me.slots())
+                || !before.containsAll(me.slots())
+                || shown.inSync().serial() != next.inSync().serial()) {
+            return null;
+        }
+        var nodes = new TreeMap<>(next.nodes());
+        nodes.put(me.id(), me.withConfigEpoch(shown.me().configEpoch()));
+        return new ClusterView(
+                next.asOfMs(),
+                next.myself(),
+                Collections.unmodifiableSortedMap(nodes),
+                next.owners(),
+                next.migrating(),
+                next.importing(),
+                next.health(),
+                shown.currentEpoch(),
+                next.lease(),
+                next.writesPausedUntilMs(),
+                next.messages(),
+                next.inSync());
     }
 
     private boolean nodesStale() {

@@ -39,4 +39,22 @@ public record NodeView(
     public boolean isPrimary() {
         return flags.isPrimary();
     }
+
+    public NodeView withConfigEpoch(long epoch) {
+        return new NodeView(
+                id,
+                address,
+                humanNodename,
+                shardId,
+                flags,
+                primary,
+                pingSentMs,
+                pongReceivedMs,
+                epoch,
+                slots,
+                offset,
+                failureReports,
+                outboundSinceMs,
+                inboundSinceMs);
+    }
 }

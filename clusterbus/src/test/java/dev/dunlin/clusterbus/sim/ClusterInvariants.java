@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// 1. No two primaries serve the same slot at the same time, and no two ever serve it under the same configEpoch.
 /// 2. A voter votes once per epoch, even across restarts. Its vote and its epoch are on its disk before it sends them.
 /// 3. currentEpoch, configEpoch and lastVoteEpoch never go back while a process lives, nor below what was on disk when it starts.
+///    A node shows a configEpoch as its own only when that is on disk.
 /// 4. Once a slot was served under a configEpoch, nobody serves it under an older one: whoever comes back from a disk finds out first
 ///    that its copy is not the newest.
 /// 5. A replica that is elected has followed its primary since it started, and not too long ago (`cluster-replica-validity-factor`),
@@ -340,6 +341,15 @@ final class ClusterInvariants {
                         winner,
                         "was elected although n" + sibling.index + " has newer data");
             }
+        }
+    }
+
+    /// A crash must not take back an epoch that CLUSTER NODES has shown as the node's own.
+    void beforePublish(SimNode node, ClusterView view, PersistedState synced) {
+        long shown = view.me().configEpoch();
+        if (shown > node.view().me().configEpoch() && shown > synced.myself().configEpoch()) {
+            throw cluster.failure(
+                    "n" + node.index + " showed configEpoch " + shown + " before it was on disk");
         }
     }
 

@@ -381,7 +381,10 @@ public final class SimNode {
                 busy = false;
                 scheduleDrain();
             }
-            case Effect.PublishView(ClusterView published) -> publish(published);
+            case Effect.PublishView(ClusterView published) -> {
+                cluster.invariants.beforePublish(this, published, disk.synced());
+                publish(published);
+            }
             case Effect.ReplicateFrom(NodeId primary, var _, boolean fullSync) ->
                     host.replicateFrom(primary, fullSync);
             case Effect.PromoteSelf(HistoryStamp stamp) -> {
