@@ -5,6 +5,7 @@ import dev.dunlin.controlplane.grpc.AccessInterceptor;
 import dev.dunlin.controlplane.grpc.CallMetrics;
 import dev.dunlin.controlplane.grpc.CheckService;
 import dev.dunlin.controlplane.grpc.ClusterService;
+import dev.dunlin.controlplane.grpc.DurabilityService;
 import dev.dunlin.controlplane.grpc.FailoverService;
 import dev.dunlin.controlplane.grpc.NodeService;
 import dev.dunlin.controlplane.grpc.PendingConnections;
@@ -128,6 +129,7 @@ public final class ControlPlane implements AutoCloseable {
                         new PlanService(changes),
                         new WorkflowService(changes, runner, access),
                         new FailoverService(changes),
+                        new DurabilityService(changes),
                         new CheckService(changes, runner),
                         health.getHealthService(),
                         ProtoReflectionServiceV1.newInstance());

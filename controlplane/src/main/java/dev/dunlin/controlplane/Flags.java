@@ -137,6 +137,20 @@ final class Flags {
     @Nullable Integer replicas;
 
     @Option(
+            names = "--ensure-durability",
+            paramLabel = "MODE",
+            description =
+                    "Keep every shard lossless or async, with --ensure-shards. For lossless, the nodes need appendonly yes. Default: leave the mode as it is.")
+    @Nullable String durability;
+
+    @Option(
+            names = "--ensure-min-copies",
+            paramLabel = "N",
+            description =
+                    "A lossless shard refuses writes while fewer nodes are in sync. Default: 1.")
+    @Nullable Integer copiesMin;
+
+    @Option(
             names = "--kubernetes",
             paramLabel = "NAME",
             description =

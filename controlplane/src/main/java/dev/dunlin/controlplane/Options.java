@@ -5,6 +5,7 @@ import dev.dunlin.clusterbus.tls.TlsFiles;
 import dev.dunlin.controlplane.access.Role;
 import dev.dunlin.controlplane.reconcile.Layout;
 import dev.dunlin.controlplane.secrets.NodeLogin;
+import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -46,16 +47,18 @@ public record Options(
         together("--tls-cert", flags.tlsCert, "--tls-key", flags.tlsKey);
         together("--node-tls-cert", flags.nodeTlsCert, "--node-tls-key", flags.nodeTlsKey);
         needs("--kubernetes", flags.kubernetes, "--ensure-shards", flags.shards);
+        needs("--ensure-durability", flags.durability, "--ensure-shards", flags.shards);
         needs("--tls-client-ca", flags.tlsClientCa, "--tls-cert", flags.tlsCert);
         needs("--node-tls-cert", flags.nodeTlsCert, "--node-tls-ca", flags.nodeTlsCa);
         List<HostPort> seeds = seeds(flags.seeds);
+        Durability durability = durability(flags);
         return new Options(
                 address("--listen", flags.listen),
                 flags.dataDirectory,
                 seeds,
                 flags.shards == null || flags.replicas == null
                         ? null
-                        : Layout.of(seeds, flags.shards, flags.replicas),
+                        : Layout.of(seeds, flags.shards, flags.replicas).with(durability),
                 flags.kubernetes,
                 new NodeLogin(
                         flags.user == null
@@ -113,6 +116,29 @@ public record Options(
                     "--anonymous-role none needs --token-file, or every call would be denied");
         }
         return role;
+    }
+
+    private static @Nullable Durability durability(Flags flags) {
+        if (flags.copiesMin != null && !"lossless".equals(flags.durability)) {
+            throw new IllegalArgumentException(
+                    "--ensure-min-copies needs --ensure-durability lossless");
+        }
+        int copiesMin = flags.copiesMin == null ? 1 : flags.copiesMin;
+        long most =
+                Math.min(Durability.COPIES_MAX, flags.replicas == null ? 1 : flags.replicas + 1L);
+        if (flags.copiesMin != null && (copiesMin < 1 || copiesMin > most)) {
+            throw new IllegalArgumentException(
+                    "--ensure-min-copies must be from 1 to " + most + ", not " + copiesMin);
+        }
+        return switch (flags.durability) {
+            case null -> null;
+            case "async" -> Durability.ASYNC;
+            case "lossless" -> new Durability(true, copiesMin);
+            default ->
+                    throw new IllegalArgumentException(
+                            "--ensure-durability must be lossless or async, not "
+                                    + flags.durability);
+        };
     }
 
     private static String logFormat(String word) {

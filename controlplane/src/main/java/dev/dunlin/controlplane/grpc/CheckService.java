@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
-import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.HealthChecks;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.v1.CheckServiceGrpc;
 import dev.dunlin.controlplane.v1.RunCheckRequest;
 import dev.dunlin.controlplane.v1.RunCheckResponse;
@@ -25,10 +25,12 @@ public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
         Replies.unary(
                 observer,
                 () -> {
+                    ClusterSnapshot snapshot = changes.snapshot();
                     var response =
                             RunCheckResponse.newBuilder()
-                                    .setChecksRun(Finding.Check.values().length);
-                    HealthChecks.run(changes.snapshot(), !runner.running().isEmpty())
+                                    .setChecksRun(HealthChecks.count(snapshot));
+                    DurabilityMapper.of(snapshot).ifPresent(response::setDurability);
+                    HealthChecks.run(snapshot, !runner.running().isEmpty())
                             .forEach(finding -> response.addFindings(ProtoMapper.finding(finding)));
                     return response.build();
                 });

@@ -35,6 +35,7 @@ final class NeededRoles {
             // Even a dry run sends the nodes' password to an address that the caller has chosen.
             case V1 + "ClusterService/Create", V1 + "NodeService/Add", V1 + "NodeService/Remove" ->
                     Role.ADMIN;
+            case V1 + "DurabilityService/Set", V1 + "DurabilityService/AcceptLoss" -> Role.ADMIN;
             default -> throw new IllegalStateException(fullMethodName + " has no role");
         };
     }
@@ -43,7 +44,7 @@ final class NeededRoles {
     static Role toSteer(Plan.Kind kind) {
         return switch (kind) {
             case REBALANCE_SLOTS, MIGRATE_SLOTS, FAILOVER -> Role.OPERATOR;
-            case CREATE_CLUSTER, ADD_NODE, REMOVE_NODE -> Role.ADMIN;
+            case CREATE_CLUSTER, ADD_NODE, REMOVE_NODE, SET_DURABILITY, ACCEPT_LOSS -> Role.ADMIN;
         };
     }
 }

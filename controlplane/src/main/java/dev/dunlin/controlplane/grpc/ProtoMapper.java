@@ -73,6 +73,7 @@ final class ProtoMapper {
                         .setCurrentEpoch(epoch)
                         .setUpkeep(upkeep)
                         .addAllNodes(nodes(snapshot));
+        DurabilityMapper.of(snapshot).ifPresent(status::setDurability);
         findings.forEach(finding -> status.addFindings(finding(finding)));
         running.forEach(workflow -> status.addRunning(workflow(workflow)));
         return status.build();
@@ -249,7 +250,12 @@ final class ProtoMapper {
                             .setSlotsBefore(shard.slotsBefore())
                             .setSlotsAfter(shard.slotsAfter()));
         }
-        plan.steps().forEach(step -> message.addSteps(step.text()));
+        for (Step step : plan.steps()) {
+            message.addSteps(step.text());
+            if (step instanceof Step.EnableAof enable) {
+                message.setAppendfsync(enable.appendfsync());
+            }
+        }
         return message.build();
     }
 

@@ -31,6 +31,10 @@ public record Finding(
         PRIMARY_WITHOUT_SLOTS,
         SHARED_HOST,
         SLOT_IMBALANCE,
-        MIXED_VERSIONS
+        MIXED_VERSIONS,
+        SHARD_STOPPED,
+        IN_SYNC_SET_INCOMPLETE,
+        MIXED_DURABILITY,
+        MIXED_STRENGTHS
     }
 }

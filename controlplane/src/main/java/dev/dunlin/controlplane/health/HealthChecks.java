@@ -9,6 +9,7 @@ import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Topology;
 import java.util.ArrayList;
@@ -54,8 +55,15 @@ public final class HealthChecks {
         checks.replicas();
         checks.balance();
         checks.versions();
+        checks.findings.addAll(DurabilityChecks.run(snapshot, moving));
         checks.findings.sort(Comparator.comparing(Finding::severity).reversed());
         return List.copyOf(checks.findings);
+    }
+
+    /// {@return how many checks apply to this cluster}
+    public static int count(ClusterSnapshot snapshot) {
+        return Check.values().length
+                - (ShardDurability.anyHasRecord(snapshot) ? 0 : DurabilityChecks.CHECKS.size());
     }
 
     private void add(
@@ -71,7 +79,7 @@ public final class HealthChecks {
                     Severity.ERROR,
                     "slots " + missing,
                     missing.count() + " of " + Slot.COUNT + " slots have no owner",
-                    "redis-cli --cluster fix " + someAddress());
+                    fix());
         }
         for (var report : snapshot.reports().entrySet()) {
             if (report.getValue() instanceof Report.Answered answered
@@ -81,9 +89,7 @@ public final class HealthChecks {
                         Severity.ERROR,
                         "node " + report.getKey(),
                         "it reports cluster_state:fail and serves no clients",
-                        missing.isEmpty()
-                                ? "clusterctl status --watch"
-                                : "redis-cli --cluster fix " + someAddress());
+                        missing.isEmpty() ? "clusterctl status --watch" : fix());
             }
         }
     }
@@ -101,10 +107,7 @@ public final class HealthChecks {
                             Severity.ERROR,
                             "slots " + own.intersect(claimed),
                             "more than one node says it owns them",
-                            "clusterctl check (if it lasts longer than a minute: redis-cli"
-                                    + " --cluster fix "
-                                    + someAddress()
-                                    + ")");
+                            "clusterctl check (if it lasts longer than a minute: " + fix() + ")");
                 }
                 claimed = claimed.union(own);
             }
@@ -294,7 +297,7 @@ public final class HealthChecks {
     }
 
     /// {@return how to get a node back}
-    private static String restart(ClusterNode node) {
+    static String restart(ClusterNode node) {
         boolean local =
                 node.address() != null
                         && (node.address().host().startsWith("127.")
@@ -392,6 +395,13 @@ public final class HealthChecks {
                     "nodes run different versions: " + String.join(", ", versions.keySet()),
                     "");
         }
+    }
+
+    /// Lossless shards refuse the commands that redis-cli repairs a cluster with.
+    private String fix() {
+        return ShardDurability.anyHasRecord(snapshot)
+                ? "clusterctl durability"
+                : "redis-cli --cluster fix " + someAddress();
     }
 
     private String someAddress() {

@@ -12,6 +12,7 @@ import dev.dunlin.controlplane.nodeclient.NodeClient.MigrationStatus;
 import dev.dunlin.controlplane.nodeclient.NodeClient.SlotState;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
 import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.HostPort;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.api.StatefulRedisConnection;
@@ -362,6 +363,35 @@ public final class LettuceNodeClient implements NodeClient {
         }
         connections.await(node, connection, asking, COMMAND_TIMEOUT);
         return connections.await(node, connection, answer, COMMAND_TIMEOUT);
+    }
+
+    @Override
+    public void setDurability(HostPort primary, Durability durability) throws NodeException {
+        var args = cluster("DURABILITY");
+        status(
+                primary,
+                durability.lossless()
+                        ? args.add("LOSSLESS").add("MIN-COPIES").add(durability.copiesMin())
+                        : args.add("ASYNC"));
+    }
+
+    @Override
+    public void release(HostPort primary, NodeId released) throws NodeException {
+        status(primary, cluster("DURABILITY").add("RELEASE").add(released.value()));
+    }
+
+    @Override
+    public void acceptLoss(HostPort node) throws NodeException {
+        status(node, cluster("DURABILITY").add("ACCEPT-LOSS"));
+    }
+
+    @Override
+    public void setDirective(HostPort node, String name, String value) throws NodeException {
+        connections.ask(
+                node,
+                CommandType.CONFIG,
+                new StatusOutput<>(CODEC),
+                args().add("SET").add(name).add(value));
     }
 
     @Override

@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.nodeclient;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.time.Duration;
 import java.util.Collection;
@@ -127,6 +128,18 @@ public interface NodeClient extends AutoCloseable {
     ///
     /// Sent with ASKING, so that a node also answers for a slot that it is importing.
     List<byte[]> dump(HostPort node, int database, List<byte[]> keys) throws NodeException;
+
+    /// Begins to switch the shard of this primary. [DurabilityStatus] shows when that is done.
+    void setDurability(HostPort primary, Durability durability) throws NodeException;
+
+    /// Tells a primary to do without `released` as a member and as a keeper, for a minute.
+    void release(HostPort primary, NodeId released) throws NodeException;
+
+    /// Makes this node the primary and the only member of its stopped shard.
+    void acceptLoss(HostPort node) throws NodeException;
+
+    /// Sets a directive until the node restarts (CONFIG SET).
+    void setDirective(HostPort node, String name, String value) throws NodeException;
 
     /// Closes every connection.
     @Override

@@ -152,6 +152,7 @@ public final class NodeException extends Exception {
         if (text.contains("Please use SETSLOT only with masters")
                 || text.contains("Target node is not a master")
                 || text.contains("I can only replicate a master")
+                || text.contains("Send the command to its primary")
                 || text.contains("can only be used on primary nodes")) {
             return Reason.NOT_PRIMARY;
         }
@@ -168,7 +169,10 @@ public final class NodeException extends Exception {
         }
         if (text.contains("Slot export in progress")
                 || text.contains("Slot import in progress")
-                || text.contains("I am already migrating slot")) {
+                || text.contains("I am already migrating slot")
+                || text.contains("This replica is not in the in-sync set")
+                || text.endsWith(", try again")
+                || text.endsWith(", then try again")) {
             return Reason.TRY_AGAIN;
         }
         if (text.contains("while I still hold keys")) {

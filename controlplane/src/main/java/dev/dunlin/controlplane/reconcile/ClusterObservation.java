@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.reconcile;
 
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.topology.Topology;
+import java.util.List;
 import java.util.Map;
 
 /// The state of the cluster and its platform at one moment, for [Rules] to decide on.
@@ -12,14 +14,17 @@ import java.util.Map;
 /// @param agreed whether every node that answers sees the same cluster, whole and serving
 /// @param migrationInterrupted whether the last slot migration for the layout did not finish
 /// @param platform what the platform says about the nodes' processes
+/// @param durability that of each shard of the cluster
 public record ClusterObservation(
         Topology members,
         Map<HostPort, NodeObservation> nodes,
         boolean agreed,
         boolean migrationInterrupted,
-        Platform.Facts platform) {
-    /// Copies the map.
+        Platform.Facts platform,
+        List<ShardDurability> durability) {
+    /// Copies the map and the list.
     public ClusterObservation {
         nodes = Map.copyOf(nodes);
+        durability = List.copyOf(durability);
     }
 }

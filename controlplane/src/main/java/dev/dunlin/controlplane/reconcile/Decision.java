@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.reconcile;
 
 import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +119,14 @@ public sealed interface Decision {
         @Override
         public String text() {
             return "planned failover: " + why;
+        }
+    }
+
+    /// Gives every shard the wanted durability.
+    record SetDurability(Durability wanted) implements Decision {
+        @Override
+        public String text() {
+            return "make every shard " + wanted.text();
         }
     }
 

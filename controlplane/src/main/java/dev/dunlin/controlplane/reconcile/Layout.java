@@ -2,10 +2,12 @@
 package dev.dunlin.controlplane.reconcile;
 
 import dev.dunlin.controlplane.planner.PlacementPlanner;
+import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The wanted state of a cluster: which places belong to which shard.
 ///
@@ -13,7 +15,8 @@ import java.util.List;
 /// instance after its volume was lost; the place stays.
 ///
 /// @param shards the places of each shard; the first one is the primary when the cluster is formed
-public record Layout(List<List<HostPort>> shards) {
+/// @param durability the wanted one, null to leave it as it is
+public record Layout(List<List<HostPort>> shards, @Nullable Durability durability) {
     /// Copies the lists.
     public Layout {
         shards = shards.stream().map(List::copyOf).toList();
@@ -49,7 +52,12 @@ public record Layout(List<List<HostPort>> shards) {
         for (int i = 0; i < places.size(); i += replicas + 1) {
             grouped.add(places.subList(i, i + replicas + 1));
         }
-        return new Layout(grouped);
+        return new Layout(grouped, null);
+    }
+
+    /// {@return the same places with this durability}
+    public Layout with(@Nullable Durability wanted) {
+        return new Layout(shards, wanted);
     }
 
     /// {@return every place, shard by shard}
@@ -63,6 +71,7 @@ public record Layout(List<List<HostPort>> shards) {
         return shards.size()
                 + " shards with "
                 + replicas
-                + (replicas == 1 ? " replica each" : " replicas each");
+                + (replicas == 1 ? " replica each" : " replicas each")
+                + (durability == null ? "" : ", " + durability.text());
     }
 }

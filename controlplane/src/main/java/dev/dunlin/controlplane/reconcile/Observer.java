@@ -8,12 +8,14 @@ import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.Round;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.topology.Topology;
 import dev.dunlin.controlplane.workflow.KnownNodes;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
@@ -38,11 +40,13 @@ final class Observer {
         Map<HostPort, NodeObservation> found = round.ask(layout.places(), this::occupant);
         Topology members = Topology.EMPTY;
         boolean agreed = false;
+        List<ShardDurability> durability = List.of();
         Map<NodeId, Boolean> inSync = new HashMap<>();
         try {
             ClusterSnapshot snapshot = known.snapshot();
             members = members(snapshot);
             agreed = snapshot.agreed();
+            durability = ShardDurability.all(snapshot);
             inSync = inSync(snapshot);
         } catch (NodeException _) {
             // No node answers, so every address is unreachable too, and carries the reason.
@@ -60,7 +64,7 @@ final class Observer {
             nodes.put(entry.getKey(), occupant);
         }
         return new ClusterObservation(
-                members, nodes, agreed, migrationInterrupted, platform.observe(layout));
+                members, nodes, agreed, migrationInterrupted, platform.observe(layout), durability);
     }
 
     private NodeObservation withKeys(HostPort place, NodeObservation.UnknownNode unknown) {

@@ -4,12 +4,14 @@ package dev.dunlin.controlplane.reconcile;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.Failure;
 import dev.dunlin.controlplane.workflow.KnownNodes;
 import dev.dunlin.controlplane.workflow.Pacer;
 import dev.dunlin.controlplane.workflow.Plan;
 import dev.dunlin.controlplane.workflow.Refused;
+import dev.dunlin.controlplane.workflow.Strength;
 import dev.dunlin.controlplane.workflow.Workflow;
 import dev.dunlin.controlplane.workflow.WorkflowRunner;
 import java.io.IOException;
@@ -191,6 +193,7 @@ public final class Reconciler implements AutoCloseable {
         var last = runner.list(1);
         if (last.isEmpty()
                 || last.getFirst().state() != Workflow.State.FAILED
+                || last.getFirst().plan().kind() == Plan.Kind.SET_DURABILITY
                 || !last.getFirst().reason().startsWith(REASON)) {
             return false;
         }
@@ -279,6 +282,10 @@ public final class Reconciler implements AutoCloseable {
             case Decision.Attach attach -> changes.attach(attach.replica(), attach.primary());
             case Decision.Remove remove -> changes.removeNode(remove.member().value());
             case Decision.Promote promote -> changes.failover(promote.replica().value(), false);
+            case Decision.SetDurability(Durability wanted) ->
+                    wanted.lossless()
+                            ? changes.lossless(wanted.copiesMin(), Strength.UNCHANGED)
+                            : changes.async();
             case Decision.Rebalance(Map<NodeId, Double> weights, String _) -> {
                 var byName = new HashMap<String, Double>();
                 weights.forEach((id, weight) -> byName.put(id.value(), weight));

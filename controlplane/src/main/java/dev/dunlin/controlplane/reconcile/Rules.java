@@ -21,11 +21,12 @@ import org.jspecify.annotations.Nullable;
 /// Decides on the one change that brings a cluster nearer to its [Layout].
 ///
 /// The most urgent change comes first. The order is: add missing replicas, migrate slots, remove
-/// unwanted nodes, restart outdated nodes. Data is never given up while a place that may hold it
+/// unwanted nodes, restart outdated nodes, switch lossless mode on. Data is never given up while a place that may hold it
 /// does not answer.
 final class Rules {
     private final Layout layout;
     private final ClusterObservation observation;
+    private final DurabilityRules durability;
 
     /// The primary of each wanted shard, by the shard's number.
     private final Map<Integer, ClusterNode> leaders = new TreeMap<>();
@@ -35,6 +36,7 @@ final class Rules {
     private Rules(Layout layout, ClusterObservation observation) {
         this.layout = layout;
         this.observation = observation;
+        this.durability = new DurabilityRules(layout, observation);
         for (NodeObservation occupant : observation.nodes().values()) {
             if (occupant instanceof Member member) {
                 placed.add(member.id());
@@ -59,10 +61,12 @@ final class Rules {
                         rules::newcomers,
                         rules::attachments,
                         rules::departed,
+                        rules.durability::change,
                         rules::slots,
                         rules::surplusNodes,
                         rules::surplusShard,
-                        rules::restarts);
+                        rules::restarts,
+                        rules.durability::toWanted);
         for (Step step : steps) {
             Decision decision = step.decide();
             if (decision != null) {
@@ -131,7 +135,8 @@ final class Rules {
     private @Nullable Decision restartOfSilent() {
         for (HostPort place : layout.places()) {
             if (observation.platform().outdated().contains(place)
-                    && observation.nodes().get(place) instanceof Unreachable) {
+                    && observation.nodes().get(place) instanceof Unreachable
+                    && predecessors(place).stream().noneMatch(durability::mayHoldLastCopy)) {
                 return new Decision.Restart(place);
             }
         }
@@ -177,7 +182,7 @@ final class Rules {
         }
         return waitForSurvivor(shard, lost.get())
                 .map(Decision.class::cast)
-                .orElseGet(() -> new Decision.TakeOver(place, lost.get().id()));
+                .orElseGet(() -> durability.takeOver(place, lost.get()));
     }
 
     /// {@return what to wait for before the shard of `lost` counts as lost; empty when no place can
@@ -251,7 +256,7 @@ final class Rules {
                     : null;
         }
         return isAt(primary, place) && waitForSurvivor(shard, primary).isEmpty()
-                ? new Decision.TakeOver(place, primary.id())
+                ? durability.takeOver(place, primary)
                 : null;
     }
 
@@ -359,6 +364,10 @@ final class Rules {
         }
         if (!observation.platform().unsettled().isEmpty()) {
             return new Decision.Wait(observation.platform().unsettled());
+        }
+        Decision unsafe = durability.beforeRestart();
+        if (unsafe != null) {
+            return unsafe;
         }
         HostPort primary = null;
         for (HostPort place : layout.places()) {

@@ -4,10 +4,13 @@ package dev.dunlin.controlplane.workflow;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.topology.Topology;
 import java.io.IOException;
@@ -117,12 +120,26 @@ public final class Changes {
             role = new AddNode.Role.Primary(rebalance, THRESHOLD_DEFAULT);
         }
         Plan plan = AddNode.plan(topology, probe, role);
+        if (ShardDurability.anyHasRecord(snapshot)) {
+            plan = LosslessPlans.joining(plan, snapshot, probe, durabilityOf(address));
+        }
         // Other plans only warn: they repair a shard, and a small replica is better than none.
         List<String> small = new PlanCheck(client, snapshot, plan).smallReplicas();
         if (!small.isEmpty()) {
             throw PlanCheck.noRoom(small.getFirst(), "raise maxmemory on " + address);
         }
         return checked(plan, snapshot);
+    }
+
+    private DurabilityStatus durabilityOf(HostPort address) throws Refused {
+        try {
+            return DurabilityStatus.of(client.info(address));
+        } catch (NodeException e) {
+            throw new Refused(
+                    Refused.Code.UNREACHABLE,
+                    "no answer from " + e.text(),
+                    e.adviceOr("clusterctl check"));
+        }
     }
 
     /// Plans a cluster of blank nodes whose shards are given, the primary of each first.
@@ -170,6 +187,7 @@ public final class Changes {
         var snapshot = settled();
         ClusterNode node = require(snapshot.topology(), name);
         boolean answers = snapshot.answerOf(node).isPresent();
+        LosslessPlans.requireDispensable(snapshot, node);
         return checked(RemoveNode.plan(snapshot.topology(), node, answers), snapshot);
     }
 
@@ -211,6 +229,38 @@ public final class Changes {
         var snapshot = settled();
         return checked(
                 Failover.plan(snapshot, require(snapshot.topology(), name), force), snapshot);
+    }
+
+    /// Plans to make every shard lossless.
+    ///
+    /// @param copiesMin the new `min-copies`; 0 keeps the present one, which is 1 in an async cluster
+    public Plan lossless(int copiesMin, Strength strength) throws Refused {
+        if (copiesMin < 0 || copiesMin > Durability.COPIES_MAX) {
+            throw new Refused(
+                    Refused.Code.INVALID,
+                    "min-copies must be from 1 to " + Durability.COPIES_MAX,
+                    "clusterctl durability --help");
+        }
+        return plans.keep(SwitchDurability.toLossless(settled(), copiesMin, strength));
+    }
+
+    /// Plans to make every shard async.
+    public Plan async() throws Refused {
+        return plans.keep(SwitchDurability.toAsync(settled()));
+    }
+
+    /// Plans to start a stopped lossless shard from this node of it.
+    public Plan acceptLoss(String name) throws Refused {
+        var snapshot = settled();
+        return plans.keep(AcceptLoss.fromMember(snapshot, require(snapshot.topology(), name)));
+    }
+
+    /// Plans to start the stopped lossless shard of `lost` on the blank node at `place`.
+    public Plan acceptLoss(HostPort place, String lost) throws Refused {
+        var snapshot = settled();
+        return plans.keep(
+                AcceptLoss.fromBlankNode(
+                        snapshot, NodeProbe.of(client, place), require(snapshot.topology(), lost)));
     }
 
     /// {@return the plan with this id}
@@ -289,7 +339,8 @@ public final class Changes {
 
     /// Checks that the nodes can take what a plan sends them, and keeps the plan. {@return it with
     /// its warnings and its number of keys}
-    private Plan checked(Plan plan, ClusterSnapshot snapshot) throws Refused {
+    private Plan checked(Plan draft, ClusterSnapshot snapshot) throws Refused {
+        Plan plan = LosslessPlans.moving(draft, snapshot);
         var warnings = new ArrayList<>(plan.warnings());
         try {
             PlanCheck check = awaitReplicas(plan, snapshot);

@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Topology;
 import java.util.ArrayList;
@@ -39,8 +40,16 @@ final class Failover {
                             + " --force --accept-data-loss (or wait: the replicas elect one of"
                             + " themselves)");
         }
+        ShardDurability shard = ShardDurability.of(snapshot, primary);
+        if (shard.missing().contains(replica)) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    replica.name()
+                            + " is not in the in-sync set of its lossless shard, so it may lack acknowledged writes",
+                    "clusterctl check");
+        }
         var warnings = new ArrayList<String>();
-        if (force) {
+        if (force && !shard.isLossless()) {
             warnings.add(
                     "by force: writes that "
                             + replica.name()
@@ -61,13 +70,15 @@ final class Failover {
 
     private static ClusterNode mostAdvanced(ClusterSnapshot snapshot, ClusterNode primary)
             throws Refused {
+        List<ClusterNode> inSync = ShardDurability.of(snapshot, primary).inSync();
         return snapshot.topology().replicasOf(primary.id()).stream()
                 .filter(ClusterNode::isUsable)
                 .filter(replica ->
                         replica.address() != null
                                 && snapshot.answered(replica.address()).isPresent())
                 .max(
-                        Comparator.comparingLong((ClusterNode replica) -> offset(snapshot, replica))
+                        Comparator.<ClusterNode, Boolean>comparing(inSync::contains)
+                                .thenComparingLong(replica -> offset(snapshot, replica))
                                 .thenComparing(ClusterNode::id, Comparator.reverseOrder()))
                 .orElseThrow(() ->
                         new Refused(

@@ -77,7 +77,7 @@ final class FillPlace {
                 0);
     }
 
-    private static Step.Member peer(Topology topology) throws Refused {
+    static Step.Member peer(Topology topology) throws Refused {
         return SlotChanges.member(
                 topology.primaries().stream()
                         .filter(ClusterNode::isUsablePrimary)

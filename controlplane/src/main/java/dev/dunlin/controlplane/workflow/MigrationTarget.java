@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.workflow;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
@@ -20,7 +21,8 @@ import java.util.regex.Pattern;
 /// that a promoted replica lacks, is lost.
 ///
 /// @param replicas those that have not failed, as they were at the last snapshot
-record MigrationTarget(HostPort primary, List<Replica> replicas) {
+/// @param lossless whether the shard is; then a replica that is not in sync cannot be promoted
+record MigrationTarget(HostPort primary, List<Replica> replicas, boolean lossless) {
     /// A replica acknowledges once a second.
     private static final Pattern IN_SYNC = Pattern.compile("state=online,.*lag=[0-2](,|$)");
 
@@ -59,11 +61,18 @@ record MigrationTarget(HostPort primary, List<Replica> replicas) {
                                 "up".equals(info.get("master_link_status"))));
             }
         }
-        return new MigrationTarget(address, replicas);
+        boolean lossless =
+                snapshot.answered(address)
+                        .filter(answer -> DurabilityStatus.of(answer.info()).isLossless())
+                        .isPresent();
+        return new MigrationTarget(address, replicas, lossless);
     }
 
     /// Throws unless all replicas are in sync. `info` is the primary's.
     void requireReplicasInSync(Map<String, String> info) throws NodeException {
+        if (lossless) {
+            return;
+        }
         for (Replica replica : replicas) {
             if (!replica.linkUp()) {
                 throw new NodeException(

@@ -35,7 +35,9 @@ public record Plan(
         REMOVE_NODE,
         REBALANCE_SLOTS,
         MIGRATE_SLOTS,
-        FAILOVER
+        FAILOVER,
+        SET_DURABILITY,
+        ACCEPT_LOSS
     }
 
     /// How many slots one shard has before and after.

@@ -36,7 +36,7 @@ final class PlanCheck {
         for (NodeId id : targets()) {
             MigrationTarget target = target(id);
             for (var replica : snapshot.topology().replicasOf(id)) {
-                if (!replica.isUsable()) {
+                if (!replica.isUsable() && !target.lossless()) {
                     throw new NodeException(
                             target.primary(),
                             NodeException.Reason.REPLICA_NOT_IN_SYNC,

@@ -6,6 +6,7 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.OpenSlot;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
 import dev.dunlin.controlplane.nodeclient.NodeClient.SlotState;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
@@ -70,6 +71,9 @@ final class SlotMigration {
     /// commands, none of them fails.
     private String sourceRun = "";
 
+    /// Whether one of the two shards is lossless, according to the latest [#refresh].
+    private boolean lossless;
+
     SlotMigration(StepContext context, Step.MigrateSlots step) {
         this.context = context;
         this.step = step;
@@ -103,6 +107,11 @@ final class SlotMigration {
                         context.meter()
                                 .keysExpected(
                                         context.client().countKeys(address(source), pending)));
+        if (lossless) {
+            migrateLossless(slots);
+            requireNoEvictions();
+            return;
+        }
         slots = migrateAtomically(slots);
         SlotSet left = slots.pending();
         for (int slot = left.next(0); slot >= 0; slot = left.next(slot + 1)) {
@@ -165,6 +174,43 @@ final class SlotMigration {
         return slots;
     }
 
+    /// Between lossless shards, slots never migrate key by key. A failure counts only once the owners are final.
+    private void migrateLossless(Sorted first)
+            throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        var failures = new Failures();
+        Sorted slots = first;
+        while (!slots.unmoved().isEmpty() && source.address() != null) {
+            var atomic =
+                    new AtomicMigration(
+                            context,
+                            rateLimit,
+                            source.address(),
+                            target.id(),
+                            targetShard(),
+                            guard);
+            try {
+                atomic.migrate(slots.unmoved());
+                return;
+            } catch (NodeException e) {
+                boolean waited = DurabilitySteps.awaitFinalOwners(context, step);
+                SlotSet before = slots.done;
+                slots = sort();
+                context.meter()
+                        .slotsSkipped(slots.done.minus(before).minus(atomic.arrived()).count());
+                if (!slots.done.minus(before).isEmpty()) {
+                    failures.progressed();
+                } else if (!slots.unmoved().isEmpty()) {
+                    // An earlier migration that was unfinished may have caused the refusal.
+                    failures.failed(
+                            waited && e.reason() == Reason.OTHER
+                                    ? new NodeException(e.node(), Reason.TRY_AGAIN, e.text())
+                                    : e,
+                            slots.unmoved().next(0));
+                }
+            }
+        }
+    }
+
     private MigrationTarget targetShard() {
         return Objects.requireNonNull(targetShard);
     }
@@ -202,6 +248,10 @@ final class SlotMigration {
     /// @param open to be migrated, and open somewhere
     /// @param unsettled see [Need#SETTLE]
     private record Sorted(SlotSet done, SlotSet closed, SlotSet open, SlotSet unsettled) {
+        SlotSet unmoved() {
+            return closed.union(open);
+        }
+
         SlotSet pending() {
             return closed.union(open).union(unsettled);
         }
@@ -519,6 +569,9 @@ final class SlotMigration {
             sourceIsNewer = false;
             sourceRun = "";
         }
+        lossless =
+                DurabilityStatus.of(snapshot, newSource).hasRecord()
+                        || DurabilityStatus.of(snapshot, newTarget).hasRecord();
         source = newSource;
         target = newTarget;
         targetShard = MigrationTarget.of(snapshot, target.id(), address(target));

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.util.List;
 
@@ -25,6 +26,10 @@ import java.util.List;
     @JsonSubTypes.Type(value = Step.AwaitClients.class, name = "awaitClients"),
     @JsonSubTypes.Type(value = Step.ForgetNode.class, name = "forgetNode"),
     @JsonSubTypes.Type(value = Step.Promote.class, name = "promote"),
+    @JsonSubTypes.Type(value = Step.EnableAof.class, name = "enableAof"),
+    @JsonSubTypes.Type(value = Step.SetDurability.class, name = "setDurability"),
+    @JsonSubTypes.Type(value = Step.AwaitInSync.class, name = "awaitInSync"),
+    @JsonSubTypes.Type(value = Step.AcceptLoss.class, name = "acceptLoss"),
 })
 public sealed interface Step {
     /// {@return what it does, in words}
@@ -159,6 +164,45 @@ public sealed interface Step {
                     + " in place of "
                     + primary.address()
                     + (force ? " by force" : "");
+        }
+    }
+
+    /// Turns a node's append-only file on, and waits until it is written.
+    ///
+    /// @param appendfsync the new value of that directive; empty to leave it as it is
+    record EnableAof(Member node, String appendfsync) implements Step {
+        @Override
+        public String text() {
+            return "set appendonly yes"
+                    + (appendfsync.isEmpty() ? "" : " and appendfsync " + appendfsync)
+                    + " at "
+                    + node.address();
+        }
+    }
+
+    /// Switches the durability of one shard.
+    ///
+    /// @param name the address of its primary, for people
+    record SetDurability(ShardRef shard, String name, Durability durability) implements Step {
+        @Override
+        public String text() {
+            return "make the shard of " + name + " " + durability.text();
+        }
+    }
+
+    /// Waits until every node of a lossless shard that answers is in its in-sync set.
+    record AwaitInSync(ShardRef shard, String name) implements Step {
+        @Override
+        public String text() {
+            return "wait until the in-sync set of " + name + " is complete";
+        }
+    }
+
+    /// Starts a stopped lossless shard from one node, whatever that node lacks.
+    record AcceptLoss(Member node) implements Step {
+        @Override
+        public String text() {
+            return "make " + node.address() + " the primary and the only member of its in-sync set";
         }
     }
 }

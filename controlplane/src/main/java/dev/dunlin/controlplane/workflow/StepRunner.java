@@ -6,6 +6,7 @@ import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.topology.Topology;
@@ -52,6 +53,10 @@ final class StepRunner {
             case Step.AwaitClients await -> awaitClients(context, await);
             case Step.ForgetNode forget -> forgetNode(context, forget);
             case Step.Promote promote -> promote(context, promote);
+            case Step.EnableAof enable -> new DurabilitySteps(context).enableAof(enable);
+            case Step.SetDurability set -> new DurabilitySteps(context).setDurability(set);
+            case Step.AwaitInSync await -> new DurabilitySteps(context).awaitInSync(await);
+            case Step.AcceptLoss accept -> new DurabilitySteps(context).acceptLoss(accept);
         }
     }
 
@@ -164,13 +169,24 @@ final class StepRunner {
                 step.text(),
                 () -> {
                     ClusterNode self = self(context, step.replica());
-                    var topology = context.snapshot().topology();
+                    ClusterSnapshot snapshot = context.snapshot();
+                    var topology = snapshot.topology();
                     // The primary may have failed over in the meantime; then the replica follows
                     // the new primary.
                     var leader = ShardRef.of(topology, step.primary().id()).leader(topology);
                     var wanted = leader.map(ClusterNode::id).orElse(step.primary().id());
                     if (wanted.equals(self.primary())) {
                         return null;
+                    }
+                    // Only the shard that it leaves releases it. The new one has to accept it at
+                    // once.
+                    ShardDurability left = ShardDurability.of(snapshot, self);
+                    if (!left.primary().id().equals(wanted) && left.hasSlots()) {
+                        String needed =
+                                DurabilitySteps.release(context.client(), List.of(left), self.id());
+                        if (needed != null) {
+                            return needed;
+                        }
                     }
                     context.client().replicate(step.replica().address(), wanted);
                     return "the replica is being attached";
@@ -311,6 +327,19 @@ final class StepRunner {
                 () -> {
                     ClusterSnapshot snapshot = context.snapshot();
                     requireRemovable(snapshot, step);
+                    if (ShardDurability.anyHasRecord(snapshot)) {
+                        String needed =
+                                DurabilitySteps.release(
+                                        context.client(),
+                                        ShardDurability.all(snapshot),
+                                        step.node().id());
+                        if (needed != null) {
+                            return needed;
+                        }
+                        // The node refuses a reset until it has heard of the new records. Once it
+                        // is forgotten, it would never hear of them.
+                        reset(context, step.node());
+                    }
                     int holders = 0;
                     for (var report : snapshot.reports().entrySet()) {
                         if (report.getValue() instanceof ClusterSnapshot.Report.Answered answered
@@ -430,7 +459,7 @@ final class StepRunner {
     /// {@return the node's line about itself}
     ///
     /// Throws [Failure.StepFailed] when another node answers at this address now.
-    private static ClusterNode self(StepContext context, Step.Member node)
+    static ClusterNode self(StepContext context, Step.Member node)
             throws NodeException, Failure.StepFailed {
         var self =
                 context.client().clusterNodes(node.address()).stream()

@@ -43,7 +43,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AccessInterceptorTest {
-    private static final Set<String> FOR_ADMINS = Set.of("Create", "Add", "Remove");
+    private static final Set<String> FOR_ADMINS =
+            Set.of("Create", "Add", "Remove", "Set", "AcceptLoss");
 
     @TempDir Path temp;
 

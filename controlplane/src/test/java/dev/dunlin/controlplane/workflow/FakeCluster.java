@@ -42,10 +42,13 @@ public final class FakeCluster {
     /// Whether the nodes know CLUSTER MIGRATESLOTS.
     boolean migratesAtomically;
 
+    public final FakeRecords records = new FakeRecords(this);
+
     private int writes;
 
     /// Data of a shard; replicas share it with their primary, as if replication took no time.
     public static final class Data {
+        final FakeRecords.Shard record = new FakeRecords.Shard();
         final Map<Integer, Map<String, String>> bySlot = new TreeMap<>();
 
         Map<String, String> slot(int slot) {
@@ -116,9 +119,19 @@ public final class FakeCluster {
         /// Moves of whole slots away from this node, the latest first.
         final List<NodeClient.MigrationStatus> slotMigrations = new ArrayList<>();
 
+        /// False for a redis-server.
+        public boolean knowsLossless;
+
+        public boolean appendonly;
+        public String appendfsync = "everysec";
+
         Node(NodeId id, HostPort address) {
             this.id = id;
             this.address = address;
+        }
+
+        public FakeRecords.Shard record() {
+            return data.record;
         }
 
         public boolean isPrimary() {
@@ -184,6 +197,7 @@ public final class FakeCluster {
 
     /// All nodes exchange gossip: introductions are completed, and of two claims to a slot the one with the greater epoch stays.
     void gossip() {
+        records.step();
         for (Node node : nodes.values()) {
             node.forgotten.replaceAll((_, rounds) -> rounds - 1);
             node.forgotten.values().removeIf(rounds -> rounds <= 0);
@@ -273,6 +287,7 @@ public final class FakeCluster {
         dead.failed = true;
         nodes.values().stream()
                 .filter(node -> dead.id.equals(node.primary) && node.up)
+                .filter(node -> !dead.record().lossless || dead.record().members.contains(node.id))
                 .min(Comparator.comparing(node -> node.id))
                 .ifPresent(heir -> {
                     heir.primary = null;
@@ -335,19 +350,28 @@ public final class FakeCluster {
                                 && target.isPrimary()
                                 && source.isPrimary()
                                 && source.slots.containsAll(slots);
-                if (arrives) {
-                    slots.forEach(slot -> {
-                        target.data.slot(slot).clear();
-                        target.data.slot(slot).putAll(source.data.keys(slot));
-                        source.data.slot(slot).clear();
-                    });
-                    source.slots = source.slots.minus(slots);
-                    target.slots = target.slots.union(slots);
-                    target.epoch = greatestEpoch() + 1;
+                if (arrives && records.lateMigrations > 0) {
+                    records.lateMigrations--;
+                    source.record().undecidedRounds = 5;
+                    source.record().decided = () -> transfer(source, target, slots);
+                    arrives = false;
+                } else if (arrives) {
+                    transfer(source, target, slots);
                 }
                 source.slotMigrations.set(i, ended(transfer, arrives));
             }
         }
+    }
+
+    private void transfer(Node source, Node target, SlotSet slots) {
+        slots.forEach(slot -> {
+            target.data.slot(slot).clear();
+            target.data.slot(slot).putAll(source.data.keys(slot));
+            source.data.slot(slot).clear();
+        });
+        source.slots = source.slots.minus(slots);
+        target.slots = target.slots.union(slots);
+        target.epoch = greatestEpoch() + 1;
     }
 
     static NodeClient.MigrationStatus ended(NodeClient.MigrationStatus transfer, boolean arrived) {
@@ -358,6 +382,12 @@ public final class FakeCluster {
                         ? NodeClient.MigrationStatus.State.ARRIVED
                         : NodeClient.MigrationStatus.State.FAILED,
                 "");
+    }
+
+    /// Lets every node support lossless mode and migrate whole slots.
+    public void runDunlin() {
+        migratesAtomically = true;
+        nodes.values().forEach(node -> node.knowsLossless = true);
     }
 
     /// From now on, writes to these slots that were acknowledged may be missing.

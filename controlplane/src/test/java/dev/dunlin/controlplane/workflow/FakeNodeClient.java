@@ -8,6 +8,7 @@ import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
 import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -161,6 +162,7 @@ public final class FakeNodeClient implements NodeClient {
                         node.staleClientWrites--;
                         node.redirects++;
                     }
+                    cluster.records.report(node, info);
                     info.put("errorstat_MOVED", "count=" + node.redirects);
                     return info;
                 });
@@ -216,6 +218,7 @@ public final class FakeNodeClient implements NodeClient {
                     if (forgotten.equals(node.primary)) {
                         throw error(node, "ERR Can't forget my master!");
                     }
+                    cluster.records.requireReleased(node, forgotten);
                     node.known.remove(forgotten);
                     node.forgotten.put(forgotten, FakeCluster.BAN_ROUNDS);
                     return true;
@@ -239,6 +242,9 @@ public final class FakeNodeClient implements NodeClient {
                                 "ERR To set a master the node must be empty and without assigned"
                                         + " slots.");
                     }
+                    if (node.primary != null) {
+                        cluster.records.requireReleased(node, node.id, cluster.byId(node.primary));
+                    }
                     node.primary = primary;
                     node.data = cluster.byId(primary).data;
                     return true;
@@ -260,6 +266,7 @@ public final class FakeNodeClient implements NodeClient {
                                 "ERR CLUSTER RESET can't be called with master nodes containing"
                                         + " keys");
                     }
+                    cluster.records.requireReleased(node, node.id);
                     node.known.clear();
                     node.resetUnderClients |= node.staleClientWrites > 0;
                     node.primary = null;
@@ -285,6 +292,10 @@ public final class FakeNodeClient implements NodeClient {
                     if (node.isPrimary() || node.primary == null) {
                         throw error(node, "ERR You should send CLUSTER FAILOVER to a replica");
                     }
+                    FakeRecords.refuseIf(
+                            node.record().lossless && !node.record().members.contains(node.id),
+                            node,
+                            "This replica is not in the in-sync set");
                     FakeCluster.Node old = cluster.byId(node.primary);
                     node.primary = null;
                     node.slots = old.slots;
@@ -306,6 +317,10 @@ public final class FakeNodeClient implements NodeClient {
                     if (isMoving(node)) {
                         throw error(node, "ERR Slot export in progress.");
                     }
+                    FakeRecords.refuseIf(
+                            node.record().lossless && !(state instanceof SlotState.Stable),
+                            node,
+                            "In lossless mode, slots change their owner only by CLUSTER MIGRATESLOTS");
                     firstSetSlot = firstSetSlot == 0 ? calls : firstSetSlot;
                     lastSetSlot = calls;
                     switch (state) {
@@ -358,6 +373,12 @@ public final class FakeNodeClient implements NodeClient {
                         throw error(node, "ERR I am already migrating slot " + slots.next(0) + ".");
                     }
                     requireKnown(node, target);
+                    FakeRecords.refuseIf(
+                            node.record().lossless != cluster.byId(target).record().lossless,
+                            node,
+                            "Only one of the two shards is lossless");
+                    FakeRecords.refuseIf(
+                            node.record().undecidedRounds > 0, node, "A migration is unfinished");
                     node.slotMigrations.addFirst(
                             new MigrationStatus(slots, target, MigrationStatus.State.RUNNING, ""));
                     return true;
@@ -576,6 +597,51 @@ public final class FakeNodeClient implements NodeClient {
                                         : value.getBytes(StandardCharsets.UTF_8));
                     }
                     return values;
+                });
+    }
+
+    @Override
+    public void setDurability(HostPort address, Durability durability) throws NodeException {
+        call(
+                address,
+                node -> {
+                    cluster.records.set(node, durability);
+                    return true;
+                });
+    }
+
+    @Override
+    public void release(HostPort address, NodeId released) throws NodeException {
+        call(
+                address,
+                node -> {
+                    FakeRecords.refuseIf(
+                            !node.known.contains(released), node, "Unknown node " + released);
+                    return node.record().released.add(released);
+                });
+    }
+
+    @Override
+    public void acceptLoss(HostPort address) throws NodeException {
+        call(
+                address,
+                node -> {
+                    cluster.records.acceptLoss(node);
+                    return true;
+                });
+    }
+
+    @Override
+    public void setDirective(HostPort address, String name, String value) throws NodeException {
+        call(
+                address,
+                node -> {
+                    switch (name) {
+                        case "appendonly" -> node.appendonly = value.equals("yes");
+                        case "appendfsync" -> node.appendfsync = value;
+                        default -> throw error(node, "ERR Unknown option " + name);
+                    }
+                    return true;
                 });
     }
 

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.grpc;
+
+import dev.dunlin.controlplane.v1.AcceptLossRequest;
+import dev.dunlin.controlplane.v1.ChangeResponse;
+import dev.dunlin.controlplane.v1.DurabilityServiceGrpc;
+import dev.dunlin.controlplane.v1.DurabilityStrength;
+import dev.dunlin.controlplane.v1.SetDurabilityRequest;
+import dev.dunlin.controlplane.workflow.Changes;
+import dev.dunlin.controlplane.workflow.Plan;
+import dev.dunlin.controlplane.workflow.Refused;
+import dev.dunlin.controlplane.workflow.Strength;
+import io.grpc.stub.StreamObserver;
+
+/// `DurabilityService` of the API.
+public final class DurabilityService extends DurabilityServiceGrpc.DurabilityServiceImplBase {
+    private final Changes changes;
+
+    public DurabilityService(Changes changes) {
+        this.changes = changes;
+    }
+
+    @Override
+    public void set(SetDurabilityRequest request, StreamObserver<ChangeResponse> observer) {
+        Replies.unary(
+                observer,
+                () -> ChangeCalls.run(changes, request.getOptions(), () -> switchPlan(request)));
+    }
+
+    private Plan switchPlan(SetDurabilityRequest request) throws Refused {
+        return switch (request.getMode()) {
+            case DURABILITY_MODE_ASYNC -> changes.async();
+            case DURABILITY_MODE_LOSSLESS ->
+                    changes.lossless(request.getMinCopies(), strength(request.getStrength()));
+            case DURABILITY_MODE_UNSPECIFIED, UNRECOGNIZED ->
+                    throw new Refused(
+                            Refused.Code.INVALID,
+                            "the mode must be lossless or async",
+                            "clusterctl durability --help");
+        };
+    }
+
+    private static Strength strength(DurabilityStrength strength) throws Refused {
+        return switch (strength) {
+            case DURABILITY_STRENGTH_UNSPECIFIED -> Strength.DEFAULT;
+            case DURABILITY_STRENGTH_DISK -> Strength.DISK;
+            case DURABILITY_STRENGTH_MEMORY -> Strength.MEMORY;
+            case UNRECOGNIZED ->
+                    throw new Refused(
+                            Refused.Code.INVALID,
+                            "the strength must be disk or memory",
+                            "clusterctl durability --help");
+        };
+    }
+
+    @Override
+    public void acceptLoss(AcceptLossRequest request, StreamObserver<ChangeResponse> observer) {
+        Replies.unary(
+                observer,
+                () -> ChangeCalls.run(changes, request.getOptions(), () -> lossPlan(request)));
+    }
+
+    private Plan lossPlan(AcceptLossRequest request) throws Refused {
+        return request.getInPlaceOf().isEmpty()
+                ? changes.acceptLoss(request.getNode())
+                : changes.acceptLoss(
+                        ClusterService.address(request.getNode()), request.getInPlaceOf());
+    }
+}

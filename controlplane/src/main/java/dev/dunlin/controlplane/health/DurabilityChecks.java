@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.health;
+
+import dev.dunlin.controlplane.health.Finding.Check;
+import dev.dunlin.controlplane.health.Finding.Severity;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.Durability;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The checks of a cluster that has a lossless shard.
+final class DurabilityChecks {
+    static final Set<Check> CHECKS =
+            Set.of(
+                    Check.SHARD_STOPPED,
+                    Check.IN_SYNC_SET_INCOMPLETE,
+                    Check.MIXED_DURABILITY,
+                    Check.MIXED_STRENGTHS);
+
+    private DurabilityChecks() {}
+
+    /// Modes and strengths may differ while a workflow runs (`changing`).
+    static List<Finding> run(ClusterSnapshot snapshot, boolean changing) {
+        var findings = new ArrayList<Finding>();
+        var modes = new TreeMap<String, List<String>>();
+        var strengths = new TreeMap<String, List<String>>();
+        for (ShardDurability shard : ShardDurability.all(snapshot)) {
+            if (!shard.hasSlots() || shard.isUnknown()) {
+                continue;
+            }
+            String mode = new Durability(shard.isLossless(), shard.newest().copiesMin()).text();
+            modes.computeIfAbsent(mode, _ -> new ArrayList<>()).add(shard.primary().name());
+            for (ClusterNode node : shard.nodes()) {
+                DurabilityStatus status = DurabilityStatus.of(snapshot, node);
+                if (status.isLossless()) {
+                    strengths
+                            .computeIfAbsent(
+                                    status.syncsToDisk() ? "disk" : "memory",
+                                    _ -> new ArrayList<>())
+                            .add(node.name());
+                }
+            }
+            if (shard.isStopped()) {
+                findings.add(stopped(snapshot, shard));
+            } else if (!shard.missing().isEmpty()) {
+                findings.add(incomplete(snapshot, shard));
+            }
+        }
+        Severity severity = changing ? Severity.INFO : Severity.WARN;
+        if (modes.size() > 1) {
+            findings.add(
+                    new Finding(
+                            Check.MIXED_DURABILITY,
+                            severity,
+                            "cluster",
+                            "its shards differ in durability: " + text(modes),
+                            changing ? "" : "clusterctl durability lossless (or async)"));
+        }
+        if (strengths.size() > 1) {
+            findings.add(
+                    new Finding(
+                            Check.MIXED_STRENGTHS,
+                            severity,
+                            "cluster",
+                            "only some nodes have appendfsync always: " + text(strengths),
+                            changing
+                                    ? ""
+                                    : "clusterctl durability lossless --strength disk (or memory)"));
+        }
+        return findings;
+    }
+
+    private static Finding stopped(ClusterSnapshot snapshot, ShardDurability shard) {
+        String survivor =
+                Stream.concat(shard.inSync().stream(), shard.nodes().stream())
+                        .filter(node -> snapshot.answerOf(node).isPresent())
+                        .map(ClusterNode::name)
+                        .findFirst()
+                        .orElse("NODE");
+        String remedy =
+                shard.atPrimary().state() == DurabilityStatus.State.WAITING_FOR_COPIES
+                        ? "start or add a replica, or clusterctl durability lossless --min-copies "
+                                + Math.max(1, shard.newest().members().size())
+                        : "start the nodes that are down (if they are gone for good: clusterctl accept-loss "
+                                + survivor
+                                + ")";
+        return new Finding(
+                Check.SHARD_STOPPED,
+                Severity.ERROR,
+                "shard of " + shard.primary().name(),
+                "it accepts no writes and waits for " + shard.waitsFor(snapshot.topology()),
+                remedy);
+    }
+
+    private static Finding incomplete(ClusterSnapshot snapshot, ShardDurability shard) {
+        String names =
+                shard.missing().stream().map(ClusterNode::name).collect(Collectors.joining(", "));
+        String remedy =
+                shard.missing().stream()
+                        .filter(node -> snapshot.answerOf(node).isEmpty())
+                        .findFirst()
+                        .map(HealthChecks::restart)
+                        .orElse(
+                                "clusterctl status --watch (a replica joins when it has caught up)");
+        return new Finding(
+                Check.IN_SYNC_SET_INCOMPLETE,
+                Severity.WARN,
+                "shard of " + shard.primary().name(),
+                names + " cannot take over: not in the in-sync set",
+                remedy);
+    }
+
+    private static String text(Map<String, List<String>> groups) {
+        return groups.entrySet().stream()
+                .map(group -> group.getKey() + " at " + String.join(", ", group.getValue()))
+                .collect(Collectors.joining("; "));
+    }
+}
