@@ -6,6 +6,7 @@ import dev.dunlin.controlplane.InProcessControlPlane;
 import dev.dunlin.controlplane.secrets.NodeLogin;
 import dev.dunlin.controlplane.v1.CheckServiceGrpc;
 import dev.dunlin.controlplane.v1.ClusterServiceGrpc;
+import dev.dunlin.controlplane.v1.DurabilityServiceGrpc;
 import dev.dunlin.controlplane.v1.ErrorDetail;
 import dev.dunlin.controlplane.v1.FailoverServiceGrpc;
 import dev.dunlin.controlplane.v1.NodeServiceGrpc;
@@ -175,6 +176,11 @@ public final class Connection implements AutoCloseable {
 
     public FailoverServiceGrpc.FailoverServiceBlockingStub failovers() {
         return FailoverServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    public DurabilityServiceGrpc.DurabilityServiceBlockingStub durability() {
+        return DurabilityServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }
 

@@ -41,6 +41,11 @@ final class ChangeFlow {
     /// Throws [CliException] when the answer is no, there is no terminal to ask at, or the workflow
     /// does not succeed.
     Outcome run(Plan plan, String commandWithYes) {
+        return run(plan, commandWithYes, () -> {});
+    }
+
+    /// Does the same, and runs `approved` just before the workflow starts.
+    Outcome run(Plan plan, String commandWithYes, Runnable approved) {
         boolean nothing = plan.getStepsCount() == 0;
         if (options.dryRun || nothing) {
             session.print(format, PlanView.render(plan), Document.of(plan));
@@ -49,6 +54,7 @@ final class ChangeFlow {
         if (!options.yes && !costsNothing(plan)) {
             approve(plan, commandWithYes);
         }
+        approved.run();
         Workflow started = start(plan);
         if (options.detach && !connection.isInProcess()) {
             session.print(

@@ -5,6 +5,7 @@ import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Health;
+import dev.dunlin.controlplane.v1.ListNodesRequest;
 import dev.dunlin.controlplane.v1.RunCheckRequest;
 import dev.dunlin.controlplane.v1.Severity;
 import java.util.Locale;
@@ -63,6 +64,12 @@ final class CheckCommand implements Callable<Integer> {
         try (Connection connection = session.connect(common)) {
             var result = connection.call(c -> c.checks().run(RunCheckRequest.getDefaultInstance()));
             var text = new StringBuilder();
+            if (result.hasDurability()) {
+                var nodes =
+                        connection.call(c -> c.nodes().list(ListNodesRequest.getDefaultInstance()));
+                text.append(DurabilityView.render(result.getDurability(), nodes.getNodesList()))
+                        .append('\n');
+            }
             result.getFindingsList()
                     .forEach(finding ->
                             text.append(StatusView.finding(session.terminal(), finding)));
@@ -87,11 +94,7 @@ final class CheckCommand implements Callable<Integer> {
                         case DEGRADED -> Health.of(result.getFindingsList()) != Health.HEALTHY;
                         case ERROR -> Health.of(result.getFindingsList()) == Health.UNHEALTHY;
                     };
-            session.print(
-                    common.output,
-                    text.toString(),
-                    Document.ofFindings(
-                            result.getFindingsList(), result.getChecksRun(), !unhealthy));
+            session.print(common.output, text.toString(), Document.ofFindings(result, !unhealthy));
             return (unhealthy ? ExitCode.FINDINGS : ExitCode.OK).status();
         }
     }

@@ -50,6 +50,8 @@ public final class Commands {
                         new ReshardCommand(session),
                         new RebalanceCommand(session),
                         new FailoverCommand(session),
+                        new DurabilityCommand(session),
+                        new AcceptLossCommand(session),
                         new WorkflowCommand(session),
                         new BackupCommand(session),
                         new RestoreCommand(session),

@@ -64,6 +64,13 @@ public record Session(Terminal terminal, Environment environment) {
                         : options.credentials.credentials(environment));
     }
 
+    /// {@return whether [#connect] goes to the local cluster, if there is one}
+    boolean isLocal(CommonOptions options) {
+        return options.seed == null
+                && options.server == null
+                && environment.variable("DUNLIN_SERVER").isEmpty();
+    }
+
     /// {@return `text` if it is written as an address}
     private static String requireAddress(String option, String text) {
         int colon = text.lastIndexOf(':');

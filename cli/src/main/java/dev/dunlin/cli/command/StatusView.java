@@ -55,6 +55,9 @@ final class StatusView {
             text.append("Upkeep   ").append(status.getUpkeep()).append('\n');
         }
         text.append('\n').append(nodesWithin(terminal.columns(), status.getNodesList()).render());
+        if (status.hasDurability()) {
+            text.append('\n').append(DurabilityView.render(status));
+        }
         if (status.getFindingsCount() > 0) {
             text.append('\n');
             status.getFindingsList().forEach(finding -> text.append(finding(terminal, finding)));

@@ -14,8 +14,10 @@ import dev.dunlin.cli.output.Document;
 import dev.dunlin.controlplane.secrets.NodeLogin;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.CreateClusterRequest;
+import dev.dunlin.controlplane.v1.DurabilityMode;
 import dev.dunlin.controlplane.v1.GetStatusRequest;
 import dev.dunlin.controlplane.v1.ListWorkflowsRequest;
+import dev.dunlin.controlplane.v1.SetDurabilityRequest;
 import dev.dunlin.controlplane.v1.Workflow;
 import dev.dunlin.controlplane.v1.WorkflowState;
 import java.nio.file.Path;
@@ -43,6 +45,7 @@ import picocli.CommandLine.Option;
             "  clusterctl up                        3 primaries and 3 replicas on ports",
             "                                       7001-7006, the control plane on 7000",
             "  clusterctl up --shards 4 --replicas 2 --port-base 7101",
+            "  clusterctl up --durability lossless  no failover loses an acknowledged write",
             "  clusterctl up --in-process           all nodes in one process",
             "  clusterctl up --ask-password         a new cluster that requires a password",
             "",
@@ -96,6 +99,13 @@ final class UpCommand implements Callable<Integer> {
     @Option(names = "--in-process", description = "Run all nodes in one process.")
     @Nullable Boolean inProcess;
 
+    @Option(
+            names = "--durability",
+            paramLabel = "MODE",
+            description =
+                    "async, or lossless: no acknowledged write is lost, and the nodes have appendfsync always. Default: async.")
+    DurabilityCommand.@Nullable Mode durability;
+
     UpCommand(Session session) {
         this.session = session;
     }
@@ -138,9 +148,14 @@ final class UpCommand implements Callable<Integer> {
                             "127.0.0.1:" + state.controlPort(), secrets.credentials())) {
                 if (!state.created()) {
                     create(connection, state);
+                    if (state.appendfsync() != null) {
+                        makeLossless(connection);
+                    }
                     state = cluster.created(state);
                 }
-                report(directory, state, awaitReady(connection));
+                ClusterStatus status = awaitReady(connection);
+                requireDurability(status);
+                report(directory, state, status);
             }
             return ExitCode.OK.status();
         }
@@ -182,14 +197,18 @@ final class UpCommand implements Callable<Integer> {
 
     private ClusterState fresh() {
         int base = portBase == null ? PORT_BASE : portBase;
-        return LocalCluster.plan(
-                        shards == null ? SHARDS : shards,
-                        replicas == null ? REPLICAS : replicas,
-                        base,
-                        controlPort == null ? base - 1 : controlPort,
-                        nodeTimeoutMs == null ? NODE_TIMEOUT_MS : nodeTimeoutMs,
-                        Boolean.TRUE.equals(inProcess))
-                .madeBy(session.environment().home());
+        ClusterState state =
+                LocalCluster.plan(
+                                shards == null ? SHARDS : shards,
+                                replicas == null ? REPLICAS : replicas,
+                                base,
+                                controlPort == null ? base - 1 : controlPort,
+                                nodeTimeoutMs == null ? NODE_TIMEOUT_MS : nodeTimeoutMs,
+                                Boolean.TRUE.equals(inProcess))
+                        .madeBy(session.environment().home());
+        return durability == DurabilityCommand.Mode.lossless
+                ? state.withAppendfsync("always")
+                : state;
     }
 
     /// Options of `up` never change an existing cluster, so they have to agree with it.
@@ -249,6 +268,43 @@ final class UpCommand implements Callable<Integer> {
         return connection.call(c -> c.cluster().create(request)).getWorkflow();
     }
 
+    /// Switches a new cluster to lossless mode. If an earlier run was interrupted while doing so, waits for its workflow.
+    private void makeLossless(Connection connection) {
+        var watcher = new WorkflowWatcher(session.terminal(), connection);
+        for (Workflow running :
+                connection
+                        .call(c -> c.cluster().getStatus(GetStatusRequest.getDefaultInstance()))
+                        .getRunningList()) {
+            var _ = watcher.watch(running, 0);
+        }
+        var request =
+                SetDurabilityRequest.newBuilder()
+                        .setMode(DurabilityMode.DURABILITY_MODE_LOSSLESS)
+                        .build();
+        var dryRun =
+                request.toBuilder()
+                        .setOptions(
+                                dev.dunlin.controlplane.v1.ChangeOptions.newBuilder()
+                                        .setDryRun(true))
+                        .build();
+        if (connection.call(c -> c.durability().set(dryRun)).getPlan().getStepsCount() > 0) {
+            Workflow workflow = connection.call(c -> c.durability().set(request)).getWorkflow();
+            WorkflowWatcher.requireSuccess(watcher.watch(workflow, 0));
+        }
+    }
+
+    /// The mode is stored in the nodes, so it is known only once they run.
+    private void requireDurability(ClusterStatus status) {
+        String mode = status.hasDurability() ? status.getDurability().getMode() : "async";
+        if (durability != null && !durability.name().equals(mode)) {
+            throw new CliException(
+                    ExitCode.PRECONDITION,
+                    "the durability of this cluster is " + mode,
+                    "all processes run",
+                    "clusterctl durability " + durability);
+        }
+    }
+
     private ClusterStatus awaitReady(Connection connection) {
         long deadlineNs = System.nanoTime() + READY_TIMEOUT.toNanos();
         var waiting = new WaitNotes(session::note);
@@ -259,8 +315,12 @@ final class UpCommand implements Callable<Integer> {
                             c -> c.cluster().getStatus(GetStatusRequest.getDefaultInstance()));
             boolean copying =
                     status.getNodesList().stream()
-                            .anyMatch(node ->
-                                    node.hasReplicationLinkUp() && !node.getReplicationLinkUp());
+                                    .anyMatch(node ->
+                                            node.hasReplicationLinkUp()
+                                                    && !node.getReplicationLinkUp())
+                            || status.getDurability().getShardsList().stream()
+                                    .anyMatch(shard ->
+                                            shard.getMinCopies() > 0 && !shard.getComplete());
             boolean ready = status.getHealthy() && !copying;
             boolean late = System.nanoTime() > deadlineNs;
             // The nodes are not asked at the same instant, so one answer can miss a failover.

@@ -68,6 +68,7 @@ final class WarmUpCommand implements Callable<Integer> {
                                     false,
                                     true,
                                     directory,
+                                    null,
                                     List.of(process)));
             return runAll(directory);
         } finally {

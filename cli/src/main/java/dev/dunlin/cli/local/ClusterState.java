@@ -2,6 +2,7 @@
 package dev.dunlin.cli.local;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param created whether the nodes have been joined into one cluster
 /// @param home the root of the copy of Dunlin that made the cluster; null when an older clusterctl
 ///     made it
+/// @param appendfsync that directive of every node, which then also has `appendonly yes`; null for neither
 /// @param processes the nodes in order of their ports, and the control plane
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ClusterState(
@@ -29,6 +31,7 @@ public record ClusterState(
         boolean inProcess,
         boolean created,
         @Nullable Path home,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String appendfsync,
         List<ManagedProcess> processes) {
     /// The version of the format that is written now.
     public static final int VERSION = 1;
@@ -93,6 +96,7 @@ public record ClusterState(
                 inProcess,
                 created,
                 home,
+                appendfsync,
                 changed);
     }
 
@@ -108,6 +112,7 @@ public record ClusterState(
                 inProcess,
                 created,
                 maker,
+                appendfsync,
                 processes);
     }
 
@@ -122,6 +127,23 @@ public record ClusterState(
                 inProcess,
                 true,
                 home,
+                appendfsync,
+                processes);
+    }
+
+    /// {@return the same cluster, whose nodes start with an append-only file and this `appendfsync`}
+    public ClusterState withAppendfsync(String policy) {
+        return new ClusterState(
+                version,
+                shards,
+                replicas,
+                portBase,
+                controlPort,
+                nodeTimeoutMs,
+                inProcess,
+                created,
+                home,
+                policy,
                 processes);
     }
 }

@@ -121,6 +121,7 @@ public final class LocalCluster {
                 inProcess,
                 false,
                 null,
+                null,
                 processes);
     }
 
@@ -244,6 +245,9 @@ public final class LocalCluster {
                 new ArrayList<>(
                         launcher.command(
                                 process.port(), process.ports(), data, state.nodeTimeoutMs()));
+        if (state.appendfsync() != null) {
+            command.addAll(List.of("--appendonly", "yes", "--appendfsync", state.appendfsync()));
+        }
         command.addAll(secrets.nodeOptions());
         return processes.start(process, command, log(process), Map.of());
     }

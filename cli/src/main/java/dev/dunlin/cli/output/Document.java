@@ -7,11 +7,14 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.dunlin.controlplane.v1.ClusterDurability;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.Finding;
+import dev.dunlin.controlplane.v1.InSyncSet;
 import dev.dunlin.controlplane.v1.Node;
 import dev.dunlin.controlplane.v1.NodeRole;
 import dev.dunlin.controlplane.v1.Plan;
+import dev.dunlin.controlplane.v1.RunCheckResponse;
 import dev.dunlin.controlplane.v1.SlotRange;
 import dev.dunlin.controlplane.v1.Workflow;
 import java.util.ArrayList;
@@ -90,6 +93,9 @@ public final class Document {
                         "nodes", status.getNodesList().stream().map(Document::node).toList(),
                         "findings", findings(status.getFindingsList()),
                         "running", status.getRunningList().stream().map(Document::of).toList());
+        if (status.hasDurability()) {
+            state.put("durability", durability(status.getDurability()));
+        }
         if (!status.getUpkeep().isEmpty()) {
             state.put("upkeep", status.getUpkeep());
         }
@@ -147,21 +153,59 @@ public final class Document {
     }
 
     /// {@return the result of a check}
-    public static Map<String, Object> ofFindings(
-            List<Finding> findings, int checksRun, boolean healthy) {
-        var document = of("CheckResult");
-        document.put(
-                "status",
+    public static Map<String, Object> ofFindings(RunCheckResponse result, boolean healthy) {
+        var state =
                 map(
                         "healthy",
                         healthy,
                         "health",
-                        Health.of(findings).text(),
+                        Health.of(result.getFindingsList()).text(),
                         "checksRun",
-                        checksRun,
+                        result.getChecksRun(),
                         "findings",
-                        findings(findings)));
+                        findings(result.getFindingsList()));
+        if (result.hasDurability()) {
+            state.put("durability", durability(result.getDurability()));
+        }
+        var document = of("CheckResult");
+        document.put("status", state);
         return document;
+    }
+
+    /// {@return the durability of a cluster} It lists no shards while all are async.
+    public static Map<String, Object> ofDurability(ClusterStatus status) {
+        var document = of("Durability");
+        document.put(
+                "status",
+                status.hasDurability()
+                        ? durability(status.getDurability())
+                        : map("mode", "async", "shards", List.of()));
+        return document;
+    }
+
+    private static Map<String, Object> durability(ClusterDurability durability) {
+        return map(
+                "mode",
+                durability.getMode(),
+                "shards",
+                durability.getShardsList().stream().map(Document::inSyncSet).toList());
+    }
+
+    private static Map<String, Object> inSyncSet(InSyncSet shard) {
+        var map = map("primary", shard.getPrimaryId(), "mode", shard.getMode());
+        if (shard.getMinCopies() > 0) {
+            map.put("strength", shard.getStrength());
+            map.put("minCopies", shard.getMinCopies());
+            map.put("members", List.copyOf(shard.getMemberIdsList()));
+            map.put("keepers", List.copyOf(shard.getKeeperIdsList()));
+            map.put("complete", shard.getComplete());
+            map.put("waitsFor", shard.getWaitsFor());
+            map.put("lossesAccepted", shard.getLossesAccepted());
+        }
+        if (shard.hasCommitLatencyMicroseconds()) {
+            map.put("commitLatencyMicroseconds", shard.getCommitLatencyMicroseconds());
+        }
+        return map;
     }
 
     public static Map<String, Object> of(Plan plan) {

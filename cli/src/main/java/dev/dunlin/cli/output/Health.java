@@ -22,7 +22,9 @@ public enum Health {
                     "NODE_FAILED",
                     "REPLICA_LINK_DOWN",
                     "SHARD_WITHOUT_REPLICA",
-                    "OPEN_SLOT");
+                    "OPEN_SLOT",
+                    "IN_SYNC_SET_INCOMPLETE",
+                    "MIXED_DURABILITY");
 
     public static Health of(ClusterStatus status) {
         return status.getHealthy() ? of(status.getFindingsList()) : UNHEALTHY;

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command;
+
+import dev.dunlin.cli.Connection;
+import dev.dunlin.cli.ExitCode;
+import dev.dunlin.controlplane.v1.AcceptLossRequest;
+import dev.dunlin.controlplane.v1.Plan;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `clusterctl accept-loss`.
+@Command(
+        name = "accept-loss",
+        description = {
+            "Start a stopped lossless shard, and give up the writes it lacks.",
+            "Use it only if the members or keepers that the shard waits for are gone for good. It needs the role admin, and is logged and counted."
+        },
+        footer = {
+            "",
+            "Refused (exit 4) while the shard has a working primary.",
+            "",
+            "Examples:",
+            "  clusterctl accept-loss 10.0.0.4:6379   go on with the data of this node",
+            "  clusterctl accept-loss 10.0.0.9:6379 --in-place-of 3f1a",
+            "        no node of the shard is left: a blank node starts it without data"
+        })
+final class AcceptLossCommand implements Callable<Integer> {
+    private final Session session;
+
+    @Mixin ChangeOptions change = new ChangeOptions();
+
+    @Parameters(
+            paramLabel = "NODE",
+            description = "The node that is to lead the shard: HOST:PORT or id.")
+    String node = "";
+
+    @Option(
+            names = "--in-place-of",
+            paramLabel = "NODE",
+            defaultValue = "",
+            description = "The lost primary, if the new one is a blank node.")
+    String lost = "";
+
+    @Mixin CommonOptions common = new CommonOptions();
+
+    AcceptLossCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        var request =
+                AcceptLossRequest.newBuilder()
+                        .setNode(node)
+                        .setInPlaceOf(lost)
+                        .setOptions(
+                                dev.dunlin.controlplane.v1.ChangeOptions.newBuilder()
+                                        .setDryRun(true))
+                        .build();
+        try (Connection connection = session.connect(common)) {
+            Plan plan = connection.call(c -> c.durability().acceptLoss(request)).getPlan();
+            new ChangeFlow(session, connection, common.output, change)
+                    .run(
+                            plan,
+                            "clusterctl accept-loss "
+                                    + node
+                                    + (lost.isEmpty() ? "" : " --in-place-of " + lost)
+                                    + " --yes");
+            return ExitCode.OK.status();
+        }
+    }
+}

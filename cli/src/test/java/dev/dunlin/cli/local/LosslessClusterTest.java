@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The commands of clusterctl on Dunlin nodes in lossless mode.
+class LosslessClusterTest {
+    @Test
+    void givenALosslessCluster_whenItFailsOverGrowsShrinksAndTurnsAsync_thenEveryWriteIsThere(
+            @TempDir Path temp) throws Exception {
+        var cluster = new TestCluster(temp, DunlinNode.program(temp), "--durability", "lossless");
+        try {
+            cluster.up();
+            assertComplete(cluster, 3);
+            assertThat(cluster.state().appendfsync()).isEqualTo("always");
+            try (var load = new WriteLoad(cluster.port(0))) {
+                load.awaitWrites(200);
+
+                String former = cluster.primaries().getFirst();
+                cluster.ok("failover", former, "--yes");
+                assertThat(cluster.roleOf(former)).isEqualTo("replica");
+                load.awaitWrites(100);
+
+                String added = cluster.addNode();
+                cluster.ok("reshard", "--to", added, "--count", "48", "--yes");
+                assertThat(cluster.slotsOf(added)).isEqualTo(48);
+                load.awaitWrites(100);
+
+                // A replica, because the removal of a primary waits 10 s for its clients.
+                cluster.ok("remove-node", former, "--yes");
+                assertComplete(cluster, 4);
+                load.awaitWrites(100);
+
+                cluster.ok("durability", "async", "--yes");
+                assertThat(cluster.status().has("durability")).isFalse();
+                load.awaitWrites(100);
+                load.stop();
+                assertThat(load.lostOrWrong()).isEmpty();
+            }
+        } finally {
+            cluster.wipe();
+        }
+    }
+
+    private static void assertComplete(TestCluster cluster, int shards) {
+        JsonNode durability =
+                TestCluster.json(cluster.ok("durability", "-o", "json").out()).get("status");
+        assertThat(durability.get("mode").asText()).isEqualTo("lossless");
+        assertThat(durability.get("shards"))
+                .hasSize(shards)
+                .allSatisfy(shard -> {
+                    assertThat(shard.get("complete").asBoolean()).as("%s", shard).isTrue();
+                    assertThat(shard.get("strength").asText()).isEqualTo("disk");
+                });
+    }
+}
