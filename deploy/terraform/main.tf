@@ -8,6 +8,8 @@ locals {
       shards          = var.shards
       replicas        = var.replicas
       acceptNoReplica = var.accept_no_replica
+      durability      = var.durability
+      minCopies       = var.min_copies
       config          = var.redis_config
     }
     port         = var.port

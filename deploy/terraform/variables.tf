@@ -74,6 +74,28 @@ variable "replicas" {
   }
 }
 
+variable "durability" {
+  description = "lossless (no failover loses an acknowledged write) or async. Empty leaves the mode as it is, which is async in a new cluster."
+  type        = string
+  default     = ""
+
+  validation {
+    condition     = contains(["", "async", "lossless"], var.durability)
+    error_message = "durability must be lossless, async or empty."
+  }
+}
+
+variable "min_copies" {
+  description = "A lossless shard refuses writes while fewer of its nodes are in sync. At most replicas + 1."
+  type        = number
+  default     = 1
+
+  validation {
+    condition     = var.min_copies >= 1 && var.min_copies <= 6 && floor(var.min_copies) == var.min_copies
+    error_message = "min_copies must be a whole number from 1 to 6."
+  }
+}
+
 variable "accept_no_replica" {
   description = "Must be true for replicas = 0, where a lost pod is lost data."
   type        = bool

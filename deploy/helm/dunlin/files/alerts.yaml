@@ -50,6 +50,35 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} sees slots whose primary has failed"
           description: "No replica has taken over. Run clusterctl status, and bring a node of that shard back."
+      - alert: DunlinShardStopped
+        expr: |-
+          dunlin_durability_stopped{job=~".*dunlin.*"} == 1
+          or dunlin_controlplane_findings{job=~".*dunlin.*",check="shard_stopped"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} reports a lossless shard that accepts no writes"
+          description: "Run clusterctl check. It names the nodes that the shard waits for."
+      - alert: DunlinInSyncSetIncomplete
+        expr: |-
+          (dunlin_durability_in_sync{job=~".*dunlin.*"} == 0 and dunlin_durability_lossless{job=~".*dunlin.*"} == 1)
+          or dunlin_controlplane_findings{job=~".*dunlin.*",check="in_sync_set_incomplete"} > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} reports a node outside the in-sync set of its lossless shard"
+          description: "That node cannot take over. Run clusterctl check, and start the node or see why it lags."
+      - alert: DunlinLossAccepted
+        expr: |-
+          increase(dunlin_durability_losses_accepted_total{job=~".*dunlin.*"}[1h]) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} is in a shard that was started by accept-loss in the last hour"
+          description: "Acknowledged writes may be lost. The control plane's audit log names the caller."
       - alert: DunlinReplicaLinkDown
         expr: |-
           redis_master_link_up{job=~".*dunlin.*"} == 0

@@ -143,6 +143,11 @@ argocd.argoproj.io/sync-options: Prune=false
 {{- join "," $pods -}}
 {{- end -}}
 
+{{/* Not empty if lossless mode is wanted. */}}
+{{- define "dunlin.lossless" -}}
+{{- if eq (toString .Values.cluster.durability) "lossless" -}}true{{- end -}}
+{{- end -}}
+
 {{/* The control plane's arguments, which say what cluster to form and keep. */}}
 {{- define "dunlin.controlArgs" -}}
 - dev.dunlin.controlplane.Main
@@ -160,6 +165,14 @@ argocd.argoproj.io/sync-options: Prune=false
 - {{ .Values.cluster.shards | quote }}
 - --ensure-replicas
 - {{ .Values.cluster.replicas | quote }}
+{{- with .Values.cluster.durability }}
+- --ensure-durability
+- {{ . }}
+{{- end }}
+{{- if include "dunlin.lossless" . }}
+- --ensure-min-copies
+- {{ .Values.cluster.minCopies | default 1 | quote }}
+{{- end }}
 {{- if include "dunlin.controlAccount" . }}
 - --kubernetes
 - {{ include "dunlin.fullname" . }}
@@ -178,6 +191,9 @@ protected-mode no
 dir /data
 maxmemory {{ include "dunlin.maxmemory" . }}
 appendonly {{ ternary "yes" "no" (and .Values.persistence.enabled (default false .Values.persistence.appendonly)) }}
+{{- if and (include "dunlin.lossless" .) (not (hasKey (.Values.cluster.config | default dict) "appendfsync")) }}
+appendfsync always
+{{- end }}
 cluster-enabled yes
 cluster-config-file nodes.conf
 cluster-node-timeout {{ .Values.cluster.nodeTimeoutMs }}

@@ -17,6 +17,20 @@
 {{- fail "controlPlane.resources.limits.memory does not hold controlPlane.heapMiB and 128 MiB for the JVM itself." -}}
 {{- end -}}
 {{- end -}}
+{{- if and .Values.cluster.durability (not .Values.controlPlane.enabled) -}}
+{{- fail "cluster.durability is set by the control plane: set controlPlane.enabled=true, or leave it empty." -}}
+{{- end -}}
+{{- $copies := .Values.cluster.minCopies | default 1 | int -}}
+{{- if include "dunlin.lossless" . -}}
+{{- if not (and .Values.persistence.enabled .Values.persistence.appendonly) -}}
+{{- fail "cluster.durability=lossless needs the append-only file: set persistence.enabled=true and persistence.appendonly=true." -}}
+{{- end -}}
+{{- if gt $copies (int (add1 .Values.cluster.replicas)) -}}
+{{- fail "cluster.minCopies is more than the nodes of a shard, so every write would be refused: lower it, or raise cluster.replicas." -}}
+{{- end -}}
+{{- else if and (gt $copies 1) (not .Values.cluster.durability) -}}
+{{- fail "cluster.minCopies has no effect yet: set cluster.durability=lossless, or remove it." -}}
+{{- end -}}
 {{- $http := include "dunlin.httpPort" . | int -}}
 {{- if or (eq $http (int .Values.port)) (eq $http (int (add .Values.port 10000))) -}}
 {{- fail (printf "probes.port of %d is the port of clients or, 10,000 above it, of the cluster bus: choose another one." $http) -}}

@@ -217,3 +217,29 @@ tests:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{alertname="DunlinControlPlaneCertificateExpiring",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_durability_stopped{job="dunlin",instance="bad"}', values: 1+0x20}
+      - {series: 'dunlin_durability_stopped{job="dunlin",instance="good"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinShardStopped",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_durability_in_sync{job="dunlin",instance="bad"}', values: 0+0x20}
+      - {series: 'dunlin_durability_lossless{job="dunlin",instance="bad"}', values: 1+0x20}
+      - {series: 'dunlin_durability_in_sync{job="dunlin",instance="good"}', values: 0+0x20}
+      - {series: 'dunlin_durability_lossless{job="dunlin",instance="good"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinInSyncSetIncomplete",instance="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'dunlin_durability_losses_accepted_total{job="dunlin",instance="bad"}', values: 0+0x10 1+0x10}
+      - {series: 'dunlin_durability_losses_accepted_total{job="dunlin",instance="good"}', values: 1+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="DunlinLossAccepted",instance="bad"}', value: 1}]
