@@ -38,6 +38,12 @@ class CompatibilityTest {
                             "flushdb",
                             "`SYNC` and `ASYNC` are the same: keys are gone at once, memory is freed in slices"),
                     Map.entry(
+                            "client|durability",
+                            "only in Dunlin; see [lossless mode](guarantees.md#lossless-mode)"),
+                    Map.entry(
+                            "cluster|durability",
+                            "only in Dunlin; see [lossless mode](guarantees.md#lossless-mode)"),
+                    Map.entry(
                             "cluster|migrateslots",
                             "only to Dunlin nodes; keys that have arrived count in `DBSIZE` and `SCAN` of the target before the migration ends"),
                     Map.entry(
@@ -115,6 +121,8 @@ class CompatibilityTest {
                 .forEach((command, note) -> lines.add("| " + shown(command) + " | " + note + " |"));
         var more = new TreeSet<>(ours);
         more.removeAll(theirs);
+        // These are Dunlin's own, and have notes.
+        more.removeIf(name -> name.endsWith("|durability"));
         var ofModules = new TreeSet<>(more);
         ofModules.removeIf(name -> name.indexOf('.') < 0 && name.charAt(0) != 'v');
         more.removeAll(ofModules);
