@@ -339,7 +339,9 @@ class CommandsTest {
         ok(primary, new ClusterCommand.SaveConfig());
         var state = primary.all(Effect.Persist.class).getFirst().state();
 
-        var loaded = StateFile.save(StateFile.load(state, new SplittableRandom(1), primary.nowMs));
+        var loaded =
+                StateFile.save(
+                        StateFile.load(state, new SplittableRandom(1), primary.nowMs), List.of());
 
         assertThat(loaded.openSlots()).isEqualTo(state.openSlots());
         assertThat(loaded.currentEpoch()).isEqualTo(state.currentEpoch());
