@@ -15,6 +15,7 @@ import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.Timer;
+import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.offheap.Allocator;
@@ -159,6 +160,11 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     @Override
     public SlotMigrations slotMigrations() {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public InSyncMember inSync() {
+        throw new UnsupportedOperationException("no cluster");
     }
 
     @Override
