@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.formats.rdb;
 
-import dev.dunlin.formats.sketch.SketchType;
-
 /// A vector set as Redis's module `vectorset` writes it to RDB files, each field behind an opcode:
 ///
 /// ```

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
-import dev.dunlin.formats.replication.SnapshotSink;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 

@@ -9,7 +9,6 @@ import static dev.dunlin.formats.sketch.CountMinSketchLayout.WIDTH;
 import static dev.dunlin.formats.sketch.SketchType.FIRST;
 
 import dev.dunlin.formats.memory.Memory;
-import dev.dunlin.formats.sketch.CountMinSketchLayout;
 import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.node.keyspace.Keyspace;
 

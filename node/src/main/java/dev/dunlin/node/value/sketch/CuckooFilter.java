@@ -17,7 +17,6 @@ import static dev.dunlin.formats.sketch.SketchType.BYTES_MAX;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.MappedBuffer;
 import dev.dunlin.formats.memory.Memory;
-import dev.dunlin.formats.sketch.CuckooFilterLayout;
 import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.node.keyspace.Keyspace;
 import io.netty.buffer.ByteBuf;

@@ -16,7 +16,6 @@ import static dev.dunlin.formats.sketch.TDigestLayout.roomFor;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.sketch.SketchType;
-import dev.dunlin.formats.sketch.TDigestLayout;
 import dev.dunlin.node.keyspace.Keyspace;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -16,7 +16,6 @@ import static dev.dunlin.formats.sketch.TopKLayout.WIDTH;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.sketch.SketchType;
-import dev.dunlin.formats.sketch.TopKLayout;
 import dev.dunlin.node.keyspace.Keyspace;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

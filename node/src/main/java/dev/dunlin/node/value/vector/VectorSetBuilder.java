@@ -5,7 +5,6 @@ import static dev.dunlin.formats.rdb.VectorSetFormat.SET_BYTES;
 
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.memory.Memory;
-import dev.dunlin.formats.rdb.VectorSetFormat;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.VectorLayout;
 import dev.dunlin.node.offheap.Allocator;
