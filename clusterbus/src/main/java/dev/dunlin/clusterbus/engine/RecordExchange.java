@@ -31,6 +31,7 @@ final class RecordExchange {
         ShardRecord record = theirs.record();
         if (record != null) {
             core.records.store(record, theirs.written());
+            learnShard(record);
         }
         if (message.kind() == KeeperMessage.Kind.REPLY) {
             writer.answered(sender.id(), theirs, message.nonce());
@@ -49,6 +50,22 @@ final class RecordExchange {
                         KeeperMessage.Kind.REPLY,
                         core.records.of(theirs.shard()),
                         core.records.nonce(theirs.shard())));
+    }
+
+    /// A new replica of a dead primary cannot hear the id of its shard from that primary.
+    private void learnShard(ShardRecord record) {
+        Node myself = core.myself();
+        Node primary = myself.primary;
+        if (primary != null
+                && primary.id().equals(record.primary())
+                && primary.isFailed()
+                && core.records.of(myself.shardId).record() == null) {
+            primary.shardId = record.shard();
+            myself.shardId = record.shard();
+            primary.touch();
+            myself.touch();
+            core.outbox.saveAndSync();
+        }
     }
 
     /// Sends what we store about `shard`. The answer tells us what `node` stores.
@@ -74,6 +91,9 @@ final class RecordExchange {
         }
         changesSeen = core.records.changes();
         dueMs = due ? core.nowMs + REPEAT_MS : dueMs;
+        if (due && core.myself().isVoter()) {
+            tellOrphans();
+        }
         KeptRecord kept = core.records.of(core.myself().shardId);
         ShardRecord record = kept.record();
         if (record == null) {
@@ -84,6 +104,19 @@ final class RecordExchange {
         }
         if (due && core.myself().isReplica() && kept.activeRecord() != null) {
             ask(record);
+        }
+    }
+
+    /// No primary announces its record to the replicas of a failed one. An operator may want to accept a loss on one of them.
+    private void tellOrphans() {
+        for (Node node : core.table.nodes()) {
+            Node primary = node.primary;
+            if (primary != null
+                    && primary.isFailed()
+                    && !node.isInSync
+                    && core.records.losslessOf(primary) != null) {
+                tell(node, primary.shardId);
+            }
         }
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
+import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.clusterbus.testkit.Seeds;
 import java.util.ArrayList;
@@ -184,6 +185,28 @@ class LosslessSequencesTest {
                         Objects.requireNonNull(cluster.node(0).view().inSync().record())
                                 .lossesAccepted())
                 .isEqualTo(1);
+    }
+
+    @Test
+    void givenAShardWithoutAnyNode_whenTheLossIsAcceptedOnABlankNode_thenItServesTheSlots() {
+        var cluster = start(1);
+        ShardRecord record = Objects.requireNonNull(cluster.node(0).view().inSync().record());
+        cluster.powerOff(cluster.node(0));
+        cluster.powerOff(cluster.node(3));
+        SimNode blank = cluster.addUnknownNode();
+        blank.command(
+                new ClusterCommand.Meet(cluster.node(1).ip, SimCluster.PORT, SimCluster.BUS_PORT));
+        cluster.runFor(5_000);
+        assertThat(blank.command(new ClusterCommand.Replicate(record.primary().value(), true)))
+                .isEqualTo(CommandResult.OK);
+        blank.command(new ClusterCommand.Failover(ClusterCommand.FailoverMode.FORCE));
+        assertDown(cluster, 3_000);
+
+        cluster.lossless.givenUp(record);
+        assertThat(blank.command(new ClusterCommand.AcceptLoss())).isEqualTo(CommandResult.OK);
+
+        write(cluster);
+        assertThat(blank.slots()).isEqualTo(record.slots());
     }
 
     @Test

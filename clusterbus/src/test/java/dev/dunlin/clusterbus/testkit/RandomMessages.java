@@ -66,7 +66,7 @@ public final class RandomMessages {
             case 11 ->
                     new KeeperMessage(
                             header(random),
-                            KeeperMessage.Kind.values()[random.nextInt(3)],
+                            List.of(KeeperMessage.Kind.values()).get(random.nextInt(3)),
                             keptRecord(random),
                             random.nextLong());
             default -> new Unknown(header(random), 11 + random.nextInt(100));
@@ -78,7 +78,7 @@ public final class RandomMessages {
         List<NodeId> nodes = Stream.generate(() -> NodeId.random(random)).limit(4).toList();
         var transfer =
                 new SlotTransfer(
-                        SlotTransfer.Stage.values()[random.nextInt(3)],
+                        List.of(SlotTransfer.Stage.values()).get(random.nextInt(3)),
                         random.nextInt(99),
                         ShardId.random(random),
                         slots(random),
