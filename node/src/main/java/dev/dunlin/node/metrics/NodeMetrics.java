@@ -198,7 +198,10 @@ final class NodeMetrics {
                 "Slots that this node has marked as migrating or importing.");
         page.counter("dunlin_lease_waits_total", membership.leaseWaits(),
                 "Times that clients waited because the primary's lease had lapsed.");
-        durability(page, membership.durability());
+        DurabilityFacts durability = membership.durability();
+        if (durability != null) {
+            durability(page, durability);
+        }
     }
 
     private static void durability(Metrics page, DurabilityFacts facts) {

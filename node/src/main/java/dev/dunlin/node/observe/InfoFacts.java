@@ -42,7 +42,10 @@ public interface InfoFacts {
     List<Keys> keyspace();
 
     /// How often, and for how long at most, clients had to wait because the primary's lease had lapsed.
-    record Membership(long leaseWaits, long longestLeaseWaitMs, DurabilityFacts durability) {}
+    ///
+    /// @param durability null until the node has joined, because only then does it know its mode
+    record Membership(
+            long leaseWaits, long longestLeaseWaitMs, @Nullable DurabilityFacts durability) {}
 
     /// @param transport how sockets are watched: `io_uring`, `epoll` or `nio`
     /// @param runId 40 hexadecimal digits, different at each start

@@ -60,7 +60,10 @@ public final class InfoSections {
         if (membership != null) {
             text.field("cluster_lease_waits", membership.leaseWaits())
                     .field("cluster_lease_wait_max_ms", membership.longestLeaseWaitMs());
-            membership.durability().fields().forEach(text::field);
+            DurabilityFacts durability = membership.durability();
+            if (durability != null) {
+                durability.fields().forEach(text::field);
+            }
         }
     }
 

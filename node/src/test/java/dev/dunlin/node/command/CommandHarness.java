@@ -164,7 +164,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
 
     @Override
     public InSyncMember inSync() {
-        throw new UnsupportedOperationException("no cluster");
+        throw new UnsupportedOperationException("the harness has no other nodes");
     }
 
     @Override

@@ -327,7 +327,9 @@ public final class NodeFacts implements InfoFacts {
         LeaseWaits waits = services.stats().leaseWaits;
         return services.clusterEnabled()
                 ? new Membership(
-                        waits.count(), waits.longestMs(ctx.steadyMs()), services.inSync().facts())
+                        waits.count(),
+                        waits.longestMs(ctx.steadyMs()),
+                        services.cluster() == null ? null : services.inSync().facts())
                 : null;
     }
 
