@@ -14,6 +14,7 @@
   <properties>
     <!-- Clusters mostly wait for their timeouts. -->
     <test.forks>2</test.forks>
+    <node.libraries.copied>false</node.libraries.copied>
   </properties>
 
   <dependencies>
@@ -166,6 +167,8 @@
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
+              <!-- bin/dev verify must not overwrite jars that running tests use. -->
+              <skip>${node.libraries.copied}</skip>
             </configuration>
           </execution>
         </executions>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.test;
 
+import dev.dunlin.formats.codec.ConfigWords;
 import dev.dunlin.formats.resp.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,6 +18,7 @@ final class ControlClient {
 
     /// Runs a command as the default user, on a connection of its own.
     ///
+    /// @param command its words are quoted as in redis.conf
     /// @param password empty for none
     /// @throws IllegalStateException when the reply is not OK
     static void run(int port, String password, String command) {
@@ -24,7 +26,7 @@ final class ControlClient {
         var address = new InetSocketAddress(InetAddress.ofLiteral(ReservedPort.HOST), port);
         try (var client =
                 RespClient.connect(new Socket(), address, Waits.PATIENCE_MS, REPLY_BYTES_MAX)) {
-            String[] words = command.split(" ", -1);
+            String[] words = ConfigWords.split(command).orElseThrow().toArray(String[]::new);
             List<String[]> requests =
                     password.isEmpty()
                             ? List.<String[]>of(words)

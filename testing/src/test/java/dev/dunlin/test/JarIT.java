@@ -25,6 +25,12 @@ class JarIT {
         private User() {}
 
         public static void main(String[] args) {
+            // The nodes' threads would keep the JVM alive after a failure.
+            Thread.currentThread()
+                    .setUncaughtExceptionHandler((_, failure) -> {
+                        System.out.println(failure);
+                        System.exit(1);
+                    });
             Dunlin dunlin = Dunlin.cluster(1, 1).start();
             dunlin.primaryOf("key")
                     .run(
