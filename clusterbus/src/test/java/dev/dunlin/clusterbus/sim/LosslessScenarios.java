@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// unless every member of an in-sync set has lost its data.
 final class LosslessScenarios {
     private static final int FAULTS_MAX = 16;
-    private static final int RACE_FAULTS = 60;
 
     private final SimCluster cluster;
     private final SplittableRandom random;
@@ -23,7 +22,7 @@ final class LosslessScenarios {
     private final boolean syncsAlways;
     private final int copiesMin;
 
-    private LosslessScenarios(
+    LosslessScenarios(
             SimCluster cluster,
             SplittableRandom random,
             int shards,
@@ -83,61 +82,12 @@ final class LosslessScenarios {
         return cluster.traceHash();
     }
 
-    /// Many quick faults in one shard, while messages about records get lost. Votes and leases then hide less of what the record must
-    /// prevent by itself.
-    ///
-    /// {@return the trace hash}
-    static long races(long seed) {
-        var random = new SplittableRandom(seed * 31 + 19);
-        var cluster =
-                start(
-                        seed,
-                        3,
-                        1 + random.nextInt(2),
-                        SimCluster.config().withNodeTimeoutMs(600),
-                        true,
-                        1);
-        var scenario = new LosslessScenarios(cluster, random, 3, true, 1);
-        List<SimNode> shard = cluster.nodes().stream().filter(node -> node.index % 3 == 0).toList();
-        for (SimNode node : shard) {
-            node.host.busySlot = 0;
-        }
-        for (int i = 0; i < RACE_FAULTS; i++) {
-            scenario.race(shard.get(random.nextInt(shard.size())));
-            cluster.runFor(random.nextInt(random.nextBoolean() ? 40 : 700));
-        }
-        scenario.peace();
-        return cluster.traceHash();
-    }
-
-    private void race(SimNode node) {
-        switch (random.nextInt(20)) {
-            case 0, 1, 2 -> loseRecords();
-            case 3, 4 -> heal();
-            case 5, 6, 7 ->
-                    node.command(new ClusterCommand.Failover(ClusterCommand.FailoverMode.FORCE));
-            case 8, 9 -> node.host.linkCut = !node.host.linkCut;
-            case 10 -> cluster.powerOff(node);
-            case 11 -> cluster.killMidStep(node, random.nextInt(20));
-            case 12, 13 -> restartAll();
-            case 14 -> {
-                cluster.powerOff(node);
-                cluster.restart(node);
-            }
-            case 15 -> loseFiles(node);
-            case 16 -> migrate(0);
-            case 17 -> release(faults.any());
-            case 18 -> cutLinks();
-            default -> cluster.isolate(random.nextBoolean() ? node : faults.any());
-        }
-    }
-
     /// Two fifths of all directions between two nodes lose their messages about records.
     private void loseRecords() {
         long salt = random.nextLong();
         cluster.trace.say(cluster.clock, "--", "--- records get lost");
         cluster.network.losesRecords =
-                (from, to) ->
+                (from, to, _) ->
                         new SplittableRandom(salt + from.index * 64L + to.index).nextInt(5) < 2;
     }
 
@@ -161,7 +111,7 @@ final class LosslessScenarios {
             case 15 -> faults.dieBriefly(node);
             case 16 -> faults.loseShard();
             case 17 -> cutAllPower();
-            case 18, 19, 20 -> migrate(faults.anySlot());
+            case 18, 19, 20 -> migrate();
             case 21 -> node.host.linkCut = !node.host.linkCut;
             case 22 -> loseFiles(node);
             case 23 -> destroy(node);
@@ -223,7 +173,8 @@ final class LosslessScenarios {
     }
 
     /// Often one of the two primaries, or a replica of it, fails at some step of the migration.
-    private void migrate(int slot) {
+    private void migrate() {
+        int slot = faults.anySlot();
         SimNode source = cluster.serving(slot);
         SimNode target = faults.any();
         target = target.view().isPrimary() ? target : cluster.serving(faults.anySlot());
@@ -312,7 +263,8 @@ final class LosslessScenarios {
         hit(random.nextBoolean() ? primary : faults.any());
     }
 
-    private void peace() {
+    /// Ends all faults, and waits until the cluster has healed.
+    void peace() {
         faults.endFaults();
         cluster.runFor(3_000);
         faults.introduce();

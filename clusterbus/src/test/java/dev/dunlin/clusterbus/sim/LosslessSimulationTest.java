@@ -17,8 +17,9 @@ class LosslessSimulationTest {
     }
 
     @Test
-    void givenRacesForATerm_whenTheyEnd_thenNoAcknowledgedWriteIsLostAndTheClusterHeals() {
-        Seeds.forEachSeed(SEEDS, LosslessScenarios::races);
+    void
+            givenFaultsInTheMiddleOfAStep_whenTheyEnd_thenNoAcknowledgedWriteIsLostAndTheClusterHeals() {
+        Seeds.forEachSeed(SEEDS, LosslessRaces::run);
     }
 
     @Test

@@ -61,7 +61,7 @@ record Mutant(String name, List<Edit> edits) {
     /// Runs the simulation with this mistake.
     ///
     /// @param work an empty directory
-    /// @return the first seed that loses an acknowledged write, or -1 when none up to `seedsMax` does
+    /// @return the first seed that loses an acknowledged write or lets two nodes serve a slot, or -1 when none up to `seedsMax` does
     long firstLosingSeed(Path work, int seedsMax) throws IOException, ReflectiveOperationException {
         String classPath = System.getProperty("java.class.path");
         compile(work, classPath);
@@ -73,14 +73,17 @@ record Mutant(String name, List<Edit> edits) {
                 new URLClassLoader(
                         urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
             Method run =
-                    loader.loadClass(LosslessScenarios.class.getName())
-                            .getDeclaredMethod("races", long.class);
+                    loader.loadClass(LosslessRaces.class.getName())
+                            .getDeclaredMethod("run", long.class);
             run.setAccessible(true);
             for (long seed = 1; seed <= seedsMax; seed++) {
                 try {
                     run.invoke(null, seed);
                 } catch (InvocationTargetException failed) {
-                    if (String.valueOf(failed.getCause()).contains(LosslessInvariant.LOSS)) {
+                    String failure = String.valueOf(failed.getCause());
+
+                    if (failure.contains(LosslessInvariant.LOSS)
+                            || failure.contains(" both serve ")) {
                         return seed;
                     }
                 }

@@ -271,9 +271,11 @@ final class SimHost {
         synced = data;
     }
 
-    /// Somebody deletes the data files, but not nodes.conf.
+    /// Somebody deletes the data files of a dead node, but not nodes.conf.
     void loseFiles() {
         inSync.loseFiles();
+        data = DataSet.EMPTY;
+        lagging = DataSet.EMPTY;
         written = DataSet.EMPTY;
         synced = DataSet.EMPTY;
     }

@@ -12,7 +12,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// TCP as far as it matters: each connection keeps the order of its messages in each direction, delays them, may break, and
@@ -24,6 +23,10 @@ final class SimNetwork {
     private static final long RETRANSMIT_MICROS_MAX = 400_000;
     private static final Object FIN = new Object();
 
+    interface RecordLoss {
+        boolean loses(SimNode from, SimNode to, KeeperMessage.Kind kind);
+    }
+
     private final SimClock clock;
     private final SplittableRandom random;
 
@@ -34,7 +37,7 @@ final class SimNetwork {
     private long nextInboundSerial = 1;
 
     /// Which messages about records are lost, by sender and receiver, while all others arrive. A link with a full buffer does that.
-    BiPredicate<SimNode, SimNode> losesRecords = (_, _) -> false;
+    RecordLoss losesRecords = (_, _, _) -> false;
 
     /// Chance per million that a sent message breaks its connection.
     int breaksPerMillion;
@@ -62,7 +65,7 @@ final class SimNetwork {
     }
 
     void healAll() {
-        losesRecords = (_, _) -> false;
+        losesRecords = (_, _, _) -> false;
         cuts.forEach(BitSet::clear);
         flush();
     }
@@ -108,7 +111,8 @@ final class SimNetwork {
             return;
         }
         Stream stream = connection.streamFrom(from);
-        if (!(message instanceof KeeperMessage && losesRecords.test(from, stream.to))) {
+        if (!(message instanceof KeeperMessage record
+                && losesRecords.loses(from, stream.to, record.kind()))) {
             stream.put(message);
         }
     }
