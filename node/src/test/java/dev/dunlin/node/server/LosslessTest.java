@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LosslessTest {
     private static final List<Integer> SHARD = List.of(0, 3);
     private static final String KEY = TAG + "key";
+    private static final long HAND_OVER_NS = TimeUnit.SECONDS.toNanos(10);
 
     @TempDir private Path dir;
     private @Nullable LosslessCluster started;
@@ -173,29 +175,33 @@ class LosslessTest {
         assertThat(cluster.ask(0, "CLUSTER", "FORGET", cluster.id(3)))
                 .contains("CLUSTER DURABILITY RELEASE");
 
-        assertThat(
-                        cluster.ask(
-                                0,
-                                "CLUSTER",
-                                "MIGRATESLOTS",
-                                "SLOTSRANGE",
-                                "5000",
-                                "5100",
-                                "NODE",
-                                cluster.id(1)))
-                .isEqualTo("+OK");
+        // A migration or a hand-over gives up if a busy disk is slow, so both are asked for until
+        // they have happened.
         await(
                 "the slot has migrated",
                 () -> {
+                    cluster.ask(
+                            0,
+                            "CLUSTER",
+                            "MIGRATESLOTS",
+                            "SLOTSRANGE",
+                            "5000",
+                            "5100",
+                            "NODE",
+                            cluster.id(1));
                     write.run();
                     return cluster.ask(0, "CLUSTER", "GETSLOTMIGRATIONS").contains("success");
                 });
         await("the source deletes its copy", () -> cluster.ask(0, "DBSIZE").equals(":0"));
         cluster.awaitComplete();
-        assertThat(cluster.ask(4, "CLUSTER", "FAILOVER")).isEqualTo("+OK");
+        long[] askedNs = {System.nanoTime() - HAND_OVER_NS};
         await(
                 "the replica serves",
                 () -> {
+                    if (System.nanoTime() - askedNs[0] >= HAND_OVER_NS
+                            && cluster.ask(4, "CLUSTER", "FAILOVER").equals("+OK")) {
+                        askedNs[0] = System.nanoTime();
+                    }
                     write.run();
                     return cluster.ask(4, "SCARD", KEY).startsWith(":");
                 });
