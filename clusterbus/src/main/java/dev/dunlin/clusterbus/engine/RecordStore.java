@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The shard records that this node stores, and its promises as a keeper (ADR 37).
 ///
-/// A node stores every record that is newer than its own, whoever sends it. A proposer counts the node only if its promised term is
+/// A node stores every record that is newer than its own, from any sender. A proposer counts the node only if its promised term is
 /// still the proposer's. Nothing is ever removed: a former keeper's record leads a candidate to the present keepers.
 final class RecordStore {
     /// As many as a cluster can have nodes.

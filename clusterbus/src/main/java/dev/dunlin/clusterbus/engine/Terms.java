@@ -97,7 +97,7 @@ final class Terms {
         return claim != null;
     }
 
-    /// Begins to win a term. Does nothing while we hold or claim one, except for an accepted loss, which begins anew.
+    /// Begins to win a term. Does nothing while we hold or claim one, except for an accepted loss, which restarts it.
     void claim(Claim wanted) {
         if ((held == null && claim == null) || wanted.purpose() == Purpose.LOSS) {
             giveUp();

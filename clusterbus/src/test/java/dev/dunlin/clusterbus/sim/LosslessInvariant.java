@@ -10,7 +10,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// The promise of lossless mode: whoever serves a slot has every acknowledged write of it. A write that a client has read counts as
+/// The promise of lossless mode: the node that serves a slot has every acknowledged write of it. A write that a client has read counts as
 /// acknowledged.
 ///
 /// No fault excuses a loss. The promise ends only when an operator switches the mode off or accepts a loss.

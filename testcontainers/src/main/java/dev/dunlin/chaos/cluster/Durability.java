@@ -19,7 +19,7 @@ public enum Durability {
         return this != ASYNC;
     }
 
-    /// {@return the mode that a server of this kind gets} The control group has no lossless mode, so it uses WAIT.
+    /// {@return the mode that the given server runs in} The control group has no lossless mode, so it uses WAIT.
     public Durability on(ServerKind kind) {
         boolean control = kind == ServerKind.REDIS || kind == ServerKind.CONTROL;
         return this == LOSSLESS && control ? ASYNC_WAIT : this;
