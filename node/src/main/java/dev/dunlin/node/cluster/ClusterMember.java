@@ -89,6 +89,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     // Owned by the node's loop.
     private RoutingTable routing;
     private ClusterView view;
+    private final LeavingSlots leaving = new LeavingSlots();
     private SlotRouter.Options options = new SlotRouter.Options(EndpointType.IP, false, true);
 
     /// By slot, the number of the last outgoing migration attempt that began in this process.
@@ -158,6 +159,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         if (latest != view) {
             view = latest;
             routing = RoutingTable.of(latest, routing);
+            leaving.viewChanged(latest);
         }
         return view;
     }
@@ -222,6 +224,17 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     public boolean keepsOtherSlots() {
         view();
         return routing.keepsOthers();
+    }
+
+    /// This node's primary has logged that another node has keys of these slots too.
+    public void copiedByPrimary(SlotSet slots) {
+        leaving.add(slots, view());
+    }
+
+    /// {@return whether this node's primary may have given the slot away; see [LeavingSlots]}
+    public boolean mayHaveLeft(int slot) {
+        view();
+        return leaving.contains(slot);
     }
 
     /// {@return the error for the client when this node does not serve its command, or null}

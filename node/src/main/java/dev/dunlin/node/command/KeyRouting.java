@@ -103,6 +103,10 @@ public final class KeyRouting {
             return null;
         }
         boolean channels = has(client, command, Flag.PUBSUB);
+        boolean readOnly =
+                client.readOnly()
+                        && !(mayLackKeys(ctx, member, firstSlot)
+                                && missing(ctx, client, command, args) > 0);
         return member.refusal(
                 firstSlot,
                 sameSlot,
@@ -111,9 +115,18 @@ public final class KeyRouting {
                 has(client, command, Flag.WRITE),
                 command.name().equals("migrate"),
                 client.asking() || command.has(Flag.ASKING),
-                client.readOnly() || command.has(Flag.PUBSUB),
+                readOnly || command.has(Flag.PUBSUB),
                 channels,
                 client.sender().link().usesTls());
+    }
+
+    /// {@return whether this node is a replica that may have deleted keys of the slot because they have migrated}
+    ///
+    /// Only its primary knows then whether a missing key exists.
+    private static boolean mayLackKeys(CommandContext ctx, ClusterMember member, int slot) {
+        return !member.isPrimary()
+                && (ctx.keyspace().moving().slots().contains(slot)
+                        || (member.mayHaveLeft(slot) && ctx.keyspace().slotSize(slot) == 0));
     }
 
     /// {@return whether the first key of the command, or of the queued commands that it executes, is in one of `slots`}

@@ -3,11 +3,14 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node of a cluster deletes keys that no client has deleted. Its replicas and its files must lose them too, or the old values come
 /// back later.
@@ -80,6 +83,58 @@ class LostKeysTest {
             try (Node again = TestNodes.clustered(dir.resolve("replica"), logs)) {
                 assertThat(TestNodes.ask(again, "DBSIZE")).isEqualTo(":0");
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void
+            givenAReplicaThatDoesNotHearOfTheNewOwner_whenASlotLeaves_thenItDoesNotShowItsKeysAsMissing(
+                    boolean byMigration) throws Exception {
+        try (Node source = TestNodes.primaries(dir, new String[0], "0 16383").getFirst();
+                Node target = TestNodes.clustered(dir.resolve("target"));
+                Node replica = TestNodes.clustered(dir.resolve("replica"));
+                var reader = new RawConnection(replica.port())) {
+            TestNodes.meet(List.of(source, target, replica));
+            replicate(replica, source);
+            TestNodes.await(
+                    "the cluster is up",
+                    30,
+                    () -> TestNodes.isOk(target) && TestNodes.isOk(replica));
+            TestNodes.ask(source, "SET", KEY, "kept");
+            awaitKeys(replica, 1);
+            reader.call("READONLY");
+            assertThat(reader.call("GET", KEY)).isEqualTo("$kept");
+            assertThat(reader.call("GET", "{" + KEY + "}other")).isEqualTo("$-1");
+            String targetId = TestNodes.ask(target, "CLUSTER", "MYID").substring(1);
+            assertThat(TestNodes.ask(replica, "CLUSTER", "FORGET", targetId)).isEqualTo("+OK");
+
+            if (byMigration) {
+                TestNodes.ask(
+                        source,
+                        "CLUSTER",
+                        "MIGRATESLOTS",
+                        "SLOTSRANGE",
+                        SLOT,
+                        SLOT,
+                        "NODE",
+                        targetId);
+            } else {
+                TestNodes.ask(
+                        target,
+                        "CLUSTER",
+                        "SETSLOT",
+                        SLOT,
+                        "IMPORTING",
+                        TestNodes.ask(source, "CLUSTER", "MYID").substring(1));
+                TestNodes.ask(target, "CLUSTER", "SETSLOT", SLOT, "NODE", targetId);
+            }
+
+            awaitKeys(replica, 0);
+            String toSource = "-MOVED " + SLOT + " 127.0.0.1:" + source.port();
+            Await.holds(
+                    "the replica redirects", 500, () -> reader.call("GET", KEY).equals(toSource));
+            assertThat(reader.call("GET", "in another slot")).isEqualTo("$-1");
         }
     }
 }

@@ -11,6 +11,8 @@ import static dev.dunlin.node.command.args.Flag.NO_ASYNC_LOADING;
 import static dev.dunlin.node.command.args.Flag.NO_MULTI;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
+import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
@@ -87,7 +89,7 @@ public final class ReplicationCommands {
         }
         if (ctx.client().fromPrimary()) {
             if (args.count() == 3 && args.text(2).startsWith(MOVING_SLOTS)) {
-                ctx.keyspace().moving().read(args.text(2).substring(MOVING_SLOTS.length()));
+                readMigratingSlots(ctx, args.text(2).substring(MOVING_SLOTS.length()));
             }
             return;
         }
@@ -102,6 +104,16 @@ public final class ReplicationCommands {
                         .replication()
                         .replconf(ctx.client().link().replicaSession(), words(args, 1));
         line.ifPresent(text -> answer(text, reply));
+    }
+
+    private static void readMigratingSlots(CommandContext ctx, String text) {
+        MigratingSlots migrating = ctx.keyspace().moving();
+        SlotSet before = migrating.slots();
+        migrating.read(text);
+        ClusterMember member = ctx.services().cluster();
+        if (member != null) {
+            member.copiedByPrimary(migrating.slots().minus(before));
+        }
     }
 
     /// A replica in a cluster asks whether this node is the one that it should follow.
