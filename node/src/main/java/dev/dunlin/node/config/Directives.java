@@ -167,7 +167,7 @@ public final class Directives {
     public static final Setting<Long> AUTO_AOF_REWRITE_MIN_SIZE = APPEND_ONLY_FILE.mutable("auto-aof-rewrite-min-size", memory(0), 64L << 20,
             "bytes below which the file is not rewritten by itself");
     public static final Setting<Boolean> NO_APPEND_FSYNC_ON_REWRITE = APPEND_ONLY_FILE.mutable("no-appendfsync-on-rewrite", yesNo(), false,
-            "do not sync while a save or a rewrite is running");
+            "do not sync while a save or a rewrite is running; lossless mode with `appendfsync always` ignores it");
     public static final Setting<Boolean> AOF_LOAD_TRUNCATED = APPEND_ONLY_FILE.mutable("aof-load-truncated", yesNo(), true,
             "load a file whose last command is cut off, without that command; `no` refuses to start");
     public static final Setting<Boolean> AOF_USE_RDB_PREAMBLE = APPEND_ONLY_FILE.mutable("aof-use-rdb-preamble", yesNo(), true,

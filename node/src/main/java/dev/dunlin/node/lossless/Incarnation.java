@@ -125,6 +125,7 @@ public final class Incarnation {
 
     /// Writes or deletes the file if that is due. Called at each tick.
     void check() {
+        appendOnly.syncsAreNeeded(isNeeded && isOnDisk());
         if (!isNeeded && strength == IncarnationRules.Strength.NONE) {
             return;
         }

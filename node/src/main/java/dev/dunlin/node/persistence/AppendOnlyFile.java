@@ -79,6 +79,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
 
     private long retryAtMs;
     private boolean heldWrites;
+    private boolean syncsAreNeeded;
 
     /// @param onProgress called on the loop when replies or writes that waited for the disk may continue
     public AppendOnlyFile(
@@ -426,12 +427,18 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         }
     }
 
+    /// @param needed whether commits wait for syncs, so that `no-appendfsync-on-rewrite` must not suspend them
+    public void syncsAreNeeded(boolean needed) {
+        syncsAreNeeded = needed;
+    }
+
     /// Does what is due. Called at each tick.
     public void tick() {
         AofLog current = log;
         if (current != null) {
             current.holdSyncOff(
-                    settings.get(Directives.NO_APPEND_FSYNC_ON_REWRITE)
+                    !syncsAreNeeded
+                            && settings.get(Directives.NO_APPEND_FSYNC_ON_REWRITE)
                             && (rewrites.isUnderWay() || snapshots.use() == Snapshots.Use.SAVE));
             current.watch();
             watchWrites();

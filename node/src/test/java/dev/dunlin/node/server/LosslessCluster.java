@@ -96,6 +96,12 @@ final class LosslessCluster implements AutoCloseable {
         return disks.get(index);
     }
 
+    /// {@return the file that a node writes during BGREWRITEAOF}
+    Path temporaryBase(int index) {
+        return dir.resolve("node" + index)
+                .resolve("temp-rewriteaof-bg-" + ports.get(index) + ".aof");
+    }
+
     String id(int index) {
         return ids.get(index);
     }

@@ -5,11 +5,17 @@ import static dev.dunlin.node.server.LosslessCluster.TAG;
 import static dev.dunlin.node.server.LosslessCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Await;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -231,5 +237,66 @@ class LosslessTest {
         }
         assertThat(cluster.status(0, "mode")).isEqualTo("async");
         assertThat(cluster.run(List.of(0), "SET", KEY, "accepted")).isEqualTo("+OK");
+    }
+
+    @Test
+    void givenNoAppendfsyncOnRewrite_whenTheReplicaRewrites_thenItStillAcknowledges()
+            throws Exception {
+        LosslessCluster cluster = start("always");
+        cluster.run(List.of(0), "CLUSTER", "DURABILITY", "LOSSLESS", "MIN-COPIES", "2");
+        await("the record has min-copies", () -> cluster.status(0, "min_copies").equals("2"));
+        cluster.ask(3, "CONFIG", "SET", "no-appendfsync-on-rewrite", "yes");
+        // The rewrite cannot open a named pipe, and so cannot end, until the pipe has a reader.
+        Path pipe = cluster.temporaryBase(3);
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+        try (var writer = cluster.connect(0)) {
+            cluster.run(List.of(3), "BGREWRITEAOF");
+
+            Await.holds(
+                    "writes are committed",
+                    1000,
+                    () ->
+                            writer.send("INCR " + KEY + "\r\n").hasReplyWithin(20_000)
+                                    && !writer.reply().isEmpty());
+
+            assertThat(cluster.run(SHARD, "INCR", KEY)).startsWith(":");
+            assertThat(cluster.ask(3, "INFO", "persistence")).contains("aof_rewrite_in_progress:1");
+        } finally {
+            new RandomAccessFile(pipe.toFile(), "rw").close();
+        }
+    }
+
+    @Test
+    void givenTheLockOfTheManual_whenItsPrimaryStops_thenItStaysTakenAndTokensGrow()
+            throws Exception {
+        List<String> scripts =
+                Pattern.compile("(?s)```lua\n(.*?)```")
+                        .matcher(Files.readString(Path.of("../docs/guarantees.md")))
+                        .results()
+                        .map(block -> block.group(1))
+                        .toList();
+        LosslessCluster cluster = start("always");
+        BiFunction<List<Integer>, String, String> acquire =
+                (nodes, owner) ->
+                        cluster.run(
+                                nodes,
+                                "EVAL",
+                                scripts.get(0),
+                                "2",
+                                TAG + "lock",
+                                TAG + "token",
+                                owner,
+                                "600000");
+        Function<String, String> release =
+                owner -> cluster.run(List.of(3), "EVAL", scripts.get(1), "1", TAG + "lock", owner);
+        assertThat(acquire.apply(List.of(0), "first")).isEqualTo(":1");
+
+        cluster.stop(0);
+
+        assertThat(acquire.apply(List.of(3), "second")).isEqualTo("$-1");
+        assertThat(acquire.apply(List.of(3), "first")).as("a retry").isEqualTo(":1");
+        assertThat(release.apply("second")).isEqualTo(":0");
+        assertThat(release.apply("first")).isEqualTo(":1");
+        assertThat(acquire.apply(List.of(3), "second")).isEqualTo(":2");
     }
 }
