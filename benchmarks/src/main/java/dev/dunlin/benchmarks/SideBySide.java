@@ -87,6 +87,7 @@ import picocli.CommandLine.Spec;
             "  bench --test eviction,churn                       hit ratio at maxmemory; physical memory after churn",
             "  bench --test bgsave,rewrite                       what a snapshot costs those who write meanwhile",
             "  bench --test load,aof                             coming back with five million keys; writes with fsync",
+            "  bench --test lossless --beside redis-8.8          lossless mode beside WAITAOF and beside async mode",
             "  bench --server a=redis-server --server b=redis-server --quick",
             "                                                    the null experiment: ratios must be near 1.00",
             "  bench --beside valkey-9.1,redis-8.2               judged by the better of these programs",
@@ -114,7 +115,7 @@ public final class SideBySide implements Callable<Integer> {
 
         Tests() {
             for (Command command : Command.values()) {
-                if (!command.isFilling()) {
+                if (!command.isAuxiliary()) {
                     add(command.label());
                 }
             }

@@ -60,6 +60,9 @@ public enum Command {
     PUBLISH_100       (":",     null,              request("PUBLISH", Command.CHANNEL, VALUE)),
     PUBLISH_1000      (":",     null,              request("PUBLISH", Command.CHANNEL, VALUE)),
 
+    /// What a client of Redis sends to have a write synced on the primary and on a replica.
+    SET_WAITAOF       ("+*",    "SET",             request("SET", number("key:"), VALUE), request("WAITAOF", "1", "1", "0")),
+
     FILL_LPOP         (":",     null,              request("RPUSH", "lpop", VALUE)),
     FILL_RPOP         (":",     null,              request("RPUSH", "rpop", VALUE)),
     FILL_SPOP         (":",     null,              request("SADD", "spop", number("elm:"))),
@@ -141,9 +144,9 @@ public enum Command {
         return this == PING_INLINE;
     }
 
-    /// {@return whether it only fills keys for other loads}
-    public boolean isFilling() {
-        return name().startsWith("FILL_");
+    /// {@return whether it is only a part of other tests, such as filling their keys}
+    public boolean isAuxiliary() {
+        return name().startsWith("FILL_") || this == SET_WAITAOF;
     }
 
     /// {@return whether the length of values makes no difference to it}

@@ -25,6 +25,11 @@ public record Workload(Command command, int pipeline, int clients, int valueByte
         return loader == null ? null : new Workload(loader, 64, 16, valueBytes, keys);
     }
 
+    /// {@return this load of SET, with WAITAOF after each}
+    public Workload withWaitAof() {
+        return new Workload(Command.SET_WAITAOF, 2 * pipeline, clients, valueBytes, keys);
+    }
+
     private static void inRange(String what, long value, long max) {
         if (value < 1 || value > max) {
             throw new IllegalArgumentException(what + " must be 1 to " + max + ", not " + value);

@@ -8,7 +8,9 @@ import java.util.List;
 /// @param background one entry per work and server
 /// @param loads one entry per kind of file and server
 /// @param writes one entry per setting and pipeline
+/// @param lossless one entry per setting and command, in lossless mode
 public record PersistenceResult(
         List<BackgroundResult> background,
         List<LoadTimeResult> loads,
-        List<DurableWrites> writes) {}
+        List<DurableWrites> writes,
+        List<DurableWrites> lossless) {}

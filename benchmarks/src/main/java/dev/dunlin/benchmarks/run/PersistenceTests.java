@@ -18,9 +18,10 @@ public final class PersistenceTests {
     private static final String REWRITE = "rewrite";
     private static final String LOAD = "load";
     private static final String AOF = "aof";
+    private static final String LOSSLESS = "lossless";
 
     /// What `--test` calls them.
-    public static final List<String> NAMES = List.of(BGSAVE, REWRITE, LOAD, AOF);
+    public static final List<String> NAMES = List.of(BGSAVE, REWRITE, LOAD, AOF, LOSSLESS);
 
     private static final int CLIENTS = 50;
     private static final List<Integer> PIPELINES = List.of(1, 16);
@@ -73,24 +74,31 @@ public final class PersistenceTests {
                         writes(appendfsync, writers, pipelines.isEmpty() ? PIPELINES : pipelines));
             }
         }
-        return new PersistenceResult(background, loads, writes);
+        List<DurableWrites> lossless =
+                asksFor.test(LOSSLESS)
+                        ? new LosslessTest(pinning, effort, report, writers).run(specs)
+                        : List.of();
+        return new PersistenceResult(background, loads, writes, lossless);
+    }
+
+    /// {@return the directives for an append-only file that is never rewritten}
+    static Map<String, String> appendOnly(String appendfsync) {
+        return Map.of(
+                "appendonly",
+                "yes",
+                "appendfsync",
+                appendfsync,
+                "auto-aof-rewrite-percentage",
+                "0");
     }
 
     private List<DurableWrites> writes(String appendfsync, int clients, List<Integer> pipelines)
             throws IOException, InterruptedException {
-        Map<String, String> directives =
-                Map.of(
-                        "appendonly",
-                        "yes",
-                        "appendfsync",
-                        appendfsync,
-                        "auto-aof-rewrite-percentage",
-                        "0");
         List<DurableWrites> all = new ArrayList<>();
         List<ServerProcess> servers = new ArrayList<>();
         try {
             for (ServerSpec spec : specs) {
-                servers.add(ServerProcess.start(spec, pinning, directives));
+                servers.add(ServerProcess.start(spec, pinning, appendOnly(appendfsync)));
             }
             report.note("");
             report.note("appendonly yes, appendfsync " + appendfsync);

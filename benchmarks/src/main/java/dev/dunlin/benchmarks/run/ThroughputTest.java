@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Drives one workload at each server in turn, round by round, so that disturbances of the machine hit all servers alike.
 ///
@@ -26,12 +27,23 @@ public final class ThroughputTest {
     private static final double STEADY_SHARE = 0.03;
 
     private final List<ServerProcess> servers;
+    private final Set<ServerProcess> waitingForAof;
     private final Pinning pinning;
     private final Effort effort;
     private final Map<ServerProcess, Workload> loaded = new HashMap<>();
 
     /// @param servers running servers, the judged one last
     public ThroughputTest(List<ServerProcess> servers, Pinning pinning, Effort effort) {
+        this(servers, Set.of(), pinning, effort);
+    }
+
+    /// @param waitingForAof servers that get WAITAOF together with each SET; the two count as one operation
+    ThroughputTest(
+            List<ServerProcess> servers,
+            Set<ServerProcess> waitingForAof,
+            Pinning pinning,
+            Effort effort) {
+        this.waitingForAof = Set.copyOf(waitingForAof);
         this.servers = List.copyOf(servers);
         this.pinning = pinning;
         this.effort = effort;
@@ -93,13 +105,15 @@ public final class ThroughputTest {
     private Sample sample(ServerProcess server, Workload workload, Duration warmUp)
             throws IOException {
         var meter = new WindowMeter(server.pid(), pinning);
+        boolean waits = waitingForAof.contains(server);
+        double operationsPerRequest = waits ? 0.5 : 1;
         LoadResult load;
-        try (var generator = server.connect(workload)) {
+        try (var generator = server.connect(waits ? workload.withWaitAof() : workload)) {
             load = generator.measure(warmUp, effort.measured(), meter);
         }
         return new Sample(
-                load.throughput(),
-                meter.serverNanos() / 1e3 / Math.max(1, load.operations()),
+                load.throughput() * operationsPerRequest,
+                meter.serverNanos() / 1e3 / Math.max(1, load.operations() * operationsPerRequest),
                 load.latencyMicros(50),
                 load.latencyMicros(99),
                 load.latencyMicros(99.9),

@@ -43,6 +43,13 @@ public final class ControlClient implements AutoCloseable {
         }
     }
 
+    /// {@return whether the server has this command, such as `get` or `client|list`}
+    public boolean knows(String command) throws IOException {
+        return client.call("COMMAND", "LIST", "FILTERBY", "PATTERN", command)
+                        instanceof Reply.Array found
+                && !found.items().isEmpty();
+    }
+
     private static IOException unexpected(String command, String line) {
         return new IOException(
                 line.startsWith("$")

@@ -32,7 +32,6 @@ public final class ServerProcess implements AutoCloseable {
     private static final Duration STOP_MAX = Duration.ofSeconds(20);
     private static final long RETRY_NANOS = 20_000_000;
     private static final int LOG_TAIL_CHARS = 2000;
-    private static final String CLUSTER_ENABLED = "cluster-enabled";
 
     private final ServerSpec spec;
     private final Path directory;
@@ -99,7 +98,7 @@ public final class ServerProcess implements AutoCloseable {
                         + " :0@0 myself,master - 0 0 1 connected 0-16383\n"
                         + "vars currentEpoch 1 lastVoteEpoch 0\n");
         Map<String, String> directives =
-                Map.of(CLUSTER_ENABLED, "yes", "cluster-port", Integer.toString(freePort()));
+                Map.of("cluster-enabled", "yes", "cluster-port", Integer.toString(freePort()));
         return start(spec, pinning, directives, directory, false);
     }
 
@@ -117,6 +116,7 @@ public final class ServerProcess implements AutoCloseable {
             Path directory,
             boolean keepsDirectory)
             throws IOException, InterruptedException {
+        boolean member = Files.exists(directory.resolve("nodes.conf"));
         int port = freePort();
         Map<String, String> all = new LinkedHashMap<>();
         all.put("port", Integer.toString(port));
@@ -133,8 +133,7 @@ public final class ServerProcess implements AutoCloseable {
                         .redirectErrorStream(true)
                         .redirectOutput(directory.resolve("output").toFile())
                         .start();
-        return new ServerProcess(
-                spec, directory, keepsDirectory, process, port, all.containsKey(CLUSTER_ENABLED));
+        return new ServerProcess(spec, directory, keepsDirectory, process, port, member);
     }
 
     /// {@return time from the start of the process until it served, and so had loaded its files}
@@ -257,7 +256,7 @@ public final class ServerProcess implements AutoCloseable {
         processes.forEach(ProcessHandle::destroy);
     }
 
-    private static int freePort() throws IOException {
+    static int freePort() throws IOException {
         try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         }
