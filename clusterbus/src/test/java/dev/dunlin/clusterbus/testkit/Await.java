@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 /// Waits for conditions that other threads or processes bring about.
 public final class Await {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long POLL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(40);
+    private static final long POLL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(150);
     private static final long TIMEOUT_MS = 20_000;
 
     private Await() {}
@@ -29,6 +29,7 @@ public final class Await {
         long deadline = start + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         Exception lastError = null;
         while (true) {
+            long pollStart = System.nanoTime();
             try {
                 if (condition.holds()) {
                     return;
@@ -41,7 +42,7 @@ public final class Await {
             if (System.nanoTime() - deadline > 0) {
                 throw new AssertionError("not within " + timeoutMs + " ms: " + what, lastError);
             }
-            pause(start);
+            pause(start, pollStart);
         }
     }
 
@@ -55,16 +56,18 @@ public final class Await {
         long start = System.nanoTime();
         long end = start + TimeUnit.MILLISECONDS.toNanos(durationMs);
         do {
+            long pollStart = System.nanoTime();
             if (!condition.holds()) {
                 throw new AssertionError("did not hold: " + what);
             }
-            pause(start);
+            pause(start, pollStart);
         } while (System.nanoTime() - end < 0);
     }
 
-    /// A long wait polls less often, because each poll takes CPU time from the processes that it waits for.
-    private static void pause(long startNanos) {
-        LockSupport.parkNanos(
-                Math.clamp((System.nanoTime() - startNanos) / 25, POLL_NANOS, POLL_NANOS_MAX));
+    /// Each poll takes CPU time from the processes that it waits for. So a long wait polls less often, and so does one whose polls take long.
+    private static void pause(long startNanos, long pollStartNanos) {
+        long nowNanos = System.nanoTime();
+        long pauseNanos = Math.max((nowNanos - startNanos) / 15, 3 * (nowNanos - pollStartNanos));
+        LockSupport.parkNanos(Math.clamp(pauseNanos, POLL_NANOS, POLL_NANOS_MAX));
     }
 }

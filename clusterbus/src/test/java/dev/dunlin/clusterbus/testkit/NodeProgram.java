@@ -35,6 +35,11 @@ public final class NodeProgram {
                     "-XX:+UseSerialGC",
                     "-XX:TieredStopAtLevel=1",
                     "-XX:-UsePerfData",
+                    "-XX:+UnlockDiagnosticVMOptions",
+                    "-XX:ArchiveRelocationMode=0",
+                    // It would compile at its start all that the recording has run.
+                    "-XX:-AOTReplayTraining",
+                    "-Dio.netty.jfr.enabled=false",
                     "--enable-native-access=ALL-UNNAMED",
                     "--sun-misc-unsafe-memory-access=allow",
                     "-Xlog:aot=off",

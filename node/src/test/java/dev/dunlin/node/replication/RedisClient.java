@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 
 import dev.dunlin.formats.resp.Reply;
 import dev.dunlin.formats.resp.RespClient;
+import dev.dunlin.node.testkit.InfoField;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,12 +31,7 @@ final class RedisClient implements AutoCloseable {
 
     /// {@return one field of INFO}
     String info(String field) throws IOException {
-        for (String line : call("INFO", "everything").lines().toList()) {
-            if (line.startsWith(field + ":")) {
-                return line.substring(field.length() + 1);
-            }
-        }
-        return "";
+        return InfoField.value(call("INFO", InfoField.section(field)), field);
     }
 
     private static String text(Reply reply) {

@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import dev.dunlin.clusterbus.testkit.NodeProgram;
 import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.node.testkit.InfoField;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -180,12 +181,7 @@ public final class ServerProcess implements AutoCloseable {
 
     /// {@return a field of INFO, empty when there is none}
     String info(String field) {
-        return ask("INFO", "everything")
-                .lines()
-                .filter(line -> line.startsWith(field + ":"))
-                .map(line -> line.substring(field.length() + 1).strip())
-                .findFirst()
-                .orElse("");
+        return InfoField.value(ask("INFO", InfoField.section(field)), field);
     }
 
     boolean isPrimary() {

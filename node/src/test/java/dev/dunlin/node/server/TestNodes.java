@@ -5,6 +5,7 @@ import dev.dunlin.clusterbus.testkit.Await;
 import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.persistence.aof.SystemDisk;
+import dev.dunlin.node.testkit.InfoField;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -181,12 +182,7 @@ public final class TestNodes {
 
     /// {@return the value of a field of INFO, empty when there is no such field}
     public static String info(Node node, String field) {
-        return ask(node, "INFO", "everything")
-                .lines()
-                .filter(line -> line.startsWith(field + ":"))
-                .map(line -> line.substring(field.length() + 1).strip())
-                .findFirst()
-                .orElse("");
+        return InfoField.value(ask(node, "INFO", InfoField.section(field)), field);
     }
 
     public static String ask(Node node, String... words) {
