@@ -23,9 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 class SideBySideTest {
     private static final Path REDIS = Path.of("/usr/bin/redis-server");
 
-    /// Hardly any warm-up, because these tests check the tables and not the figures. For the same reason they pass `--tolerate 1000`,
+    /// Short measurements, because these tests check the tables and not the figures. For the same reason they pass `--tolerate 1000`,
     /// so that no round is repeated when the machine is busy.
-    private static final Effort QUICK = withWarmUp(Effort.quick(), Duration.ofMillis(100));
+    private static final Effort QUICK = shortened(Effort.quick());
 
     @TempDir private Path results;
 
@@ -228,11 +228,11 @@ class SideBySideTest {
                 - DataSet.valueOf(memory.get("data").asText()).payloadBytes();
     }
 
-    private static Effort withWarmUp(Effort effort, Duration warmUp) {
+    private static Effort shortened(Effort effort) {
         return new Effort(
                 effort.rounds(),
-                effort.measured(),
-                warmUp,
+                Duration.ofMillis(250),
+                Duration.ofMillis(50),
                 effort.keys(),
                 effort.loadKeys(),
                 effort.quietWaitMax(),

@@ -3,6 +3,7 @@ package dev.dunlin.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
@@ -26,6 +27,10 @@ import java.util.function.Supplier;
 final class WriteLoad implements AutoCloseable {
     private static final int WRITERS = 2;
     private static final int KEYS_PER_WRITER = 2_000;
+
+    /// Without a pause, the load takes a whole core.
+    private static final long PAUSE_NS = Repetition.of(4_000_000, 0);
+
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final RedisClusterClient client;
@@ -74,6 +79,7 @@ final class WriteLoad implements AutoCloseable {
                 acknowledged.remove(key);
             }
             value++;
+            LockSupport.parkNanos(PAUSE_NS);
         }
     }
 

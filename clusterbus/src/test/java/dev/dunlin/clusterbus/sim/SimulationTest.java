@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /// Whole clusters under faults. `-Dsim.seeds=N` runs more seeds, `-Dseed=N` repeats one, `-Dsim.verbose=true` prints its trace.
 class SimulationTest {
-    private static final int SEEDS = Repetition.of("sim.seeds", 60, 200);
+    private static final int SEEDS = Repetition.of("sim.seeds", 32, 200);
     private static final long NODE_TIMEOUT_MS = 1000;
 
     @Test

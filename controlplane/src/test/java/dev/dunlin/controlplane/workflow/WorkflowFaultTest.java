@@ -348,7 +348,7 @@ class WorkflowFaultTest {
     void givenEitherEndFailsOverInMidMove_whenItGoesOn_thenNothingIsLost(Scenario scenario)
             throws Exception {
         int survived = 0;
-        for (int n = 1; n <= 120; n++) {
+        for (int n = 1; n <= 120; n += STRIDE) {
             var cluster = scenario.cluster();
             Plan plan;
             try (var planning =
@@ -377,7 +377,7 @@ class WorkflowFaultTest {
             assertThat(cluster.verify()).as("failover at call %d", n).isEmpty();
             survived++;
         }
-        assertThat(survived).isEqualTo(120);
+        assertThat(survived).isEqualTo(120 / STRIDE);
     }
 
     /// A slot that is half moved key by key stays open if the workflow gives up. An atomic migration leaves nothing behind.

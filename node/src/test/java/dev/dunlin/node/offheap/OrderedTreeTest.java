@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class OrderedTreeTest {
     /// Operations of each model run; `-Dmodel.operations=5000000` is the long form.
-    private static final int OPERATIONS = Repetition.of("model.operations", 50_000, 200_000);
+    private static final int OPERATIONS = Repetition.of("model.operations", 25_000, 200_000);
 
     private static final Comparator<Item> ORDER =
             Comparator.<Item, Long>comparing(Item::high, Long::compareUnsigned)

@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.clusterbus.testkit.Repetition;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.function.Predicate;
 final class ClusterLoad implements AutoCloseable {
     private static final int KEYS = 600;
     private static final int REDIRECTS_MAX = 5;
-    private static final long PAUSE_NS = 300_000;
+    private static final long PAUSE_NS = Repetition.of(1_000_000, 300_000);
     private static final long AFTER_ERROR_NS = 20_000_000;
 
     private final List<Integer> ports;

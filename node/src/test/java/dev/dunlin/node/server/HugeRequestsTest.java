@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.args.Flag;
@@ -39,10 +40,11 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// `-Xmx5g -Dhuge.seconds=1800 -Dseed=N` makes another, longer run. `-Dhuge.only=REGEX` chooses commands and crowds by name, `-Dhuge.verbose=true` prints each step.
 class HugeRequestsTest {
-    private static final long SECONDS = Long.getLong("huge.seconds", 60);
+    private static final long SECONDS = Repetition.of("huge.seconds", 1, 60);
     private static final String ONLY = System.getProperty("huge.only", ".*");
+    private static final int COSTLY_ONE_IN = Repetition.of(10, 3);
     private static final int STEP_SECONDS_MAX = 300;
-    private static final int ELEMENTS = SECONDS > 600 ? 400_000 : 60_000;
+    private static final int ELEMENTS = SECONDS > 600 ? 400_000 : Repetition.of(30_000, 60_000);
     private static final List<Size> SIZES = List.of(Size.values());
     private static final long USED_BYTES_MAX = 600 << 20;
     private static final List<String> JVM =
@@ -159,7 +161,7 @@ class HugeRequestsTest {
                         && (round == 0 || System.nanoTime() < deadlineNs);
                 i++) {
             if (i < order.size()) {
-                boolean cheap = SECONDS <= 60 && round == 0 && random.nextInt(3) > 0;
+                boolean cheap = SECONDS <= 60 && round == 0 && random.nextInt(COSTLY_ONE_IN) > 0;
                 run(order.get(i), cheap ? Size.NUMBERS : SIZES.get(random.nextInt(SIZES.size())));
             }
             if (i % 25 == 0 && !crowds.isEmpty()) {
