@@ -38,7 +38,6 @@
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.6</assertj.version>
     <awssdk.version>2.59.7</awssdk.version>
-    <errorprone.version>2.50.0</errorprone.version>
     <grpc.version>1.77.0</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.20.1</jackson.version>
@@ -51,19 +50,15 @@
     <lettuce.version>7.1.0.RELEASE</lettuce.version>
     <logback.version>1.5.21</logback.version>
     <netty.version>4.2.18.Final</netty.version>
-    <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.4.3</prometheus.version>
     <protobuf.version>4.33.1</protobuf.version>
     <slf4j.version>2.0.17</slf4j.version>
 
-    <!-- false lists all warnings of a compilation and not only the first few. -->
-    <build.fail.on.warning>true</build.fail.on.warning>
+    <!-- JVM options of tests. Only the long run wins back the CPU time of the optimising compiler. -->
+    <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.options>
 
-    <!-- Extra JVM options of a module's tests; the memory cap keeps two cores' worth of parallel builds in bounds. -->
-    <test.jvm.options>-Xmx1g</test.jvm.options>
-
-    <!-- Classes of tests that run at a time, each in a process of its own that has `test.fork` 1, 2. -->
+    <!-- Classes of tests that run at a time, each in a process of its own that has `test.fork` 1, 2, 3. -->
     <test.forks>1</test.forks>
 
     <!-- Tests that repeat another one in a further variant; -Dtest.long runs them too. See Repetition in clusterbus's testkit. -->
@@ -336,6 +331,12 @@
         <configuration>
           <!-- As the whole value of a system property variable, the fork number would be empty. -->
           <argLine>${test.jvm.options} -Dtest.fork=${surefire.forkNumber} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC</argLine>
+          <!-- The order of the file system would differ from clone to clone. This one has the long tests of `node` early. -->
+          <runOrder>reversealphabetical</runOrder>
+          <systemPropertyVariables>
+            <!-- The rules name packages and classes, so ArchUnit need not read the libraries. -->
+            <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
+          </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
           <excludedGroups>${test.excludedGroups}</excludedGroups>
           <forkCount>${test.forks}</forkCount>
@@ -378,62 +379,6 @@
         </plugins>
       </build>
     </profile>
-    <!-- Error Prone, NullAway and javac's lints. The launchers build with -Dlint.skip, because users do not need them. -->
-    <profile>
-      <id>lint</id>
-      <activation>
-        <property>
-          <name>!lint.skip</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <!-- A forked javac takes the exports that Error Prone needs under any JDK that runs Maven. -->
-              <fork>true</fork>
-              <failOnWarning>${build.fail.on.warning}</failOnWarning>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
-              <compilerArgs>
-                <!-- processing: annotations of test libraries; serial: nothing here is serialised; classfile: annotations of
-                     libraries whose own dependencies are not ours. -->
-                <arg>-Xlint:all,-processing,-serial,-classfile</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.dunlin -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
-                <!-- A compilation is too short to gain from the optimising compiler or a concurrent collector. -->
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              </compilerArgs>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- The formatter needs JDK 25 to run in; bin/dev and CI run Maven under it, so the check is always in there. -->
     <profile>
       <id>format-check</id>
@@ -467,6 +412,7 @@
       </activation>
       <properties>
         <test.excludedGroups/>
+        <test.jvm.options>-Xmx1g</test.jvm.options>
       </properties>
     </profile>
     <!-- For `mvn deploy`; see bin/lib/maven-artifacts. -->

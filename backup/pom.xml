@@ -11,11 +11,6 @@
   <name>Dunlin backup</name>
   <description>Backup, restore and import of whole clusters.</description>
 
-  <properties>
-    <!-- These tests would not win back the CPU time of the optimising compiler. -->
-    <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1</test.jvm.options>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.dunlin</groupId>

@@ -11,11 +11,6 @@
   <name>Dunlin chaos-tests</name>
   <description>Workloads, faults, checkers and reports against real clusters.</description>
 
-  <properties>
-    <!-- These tests would not win back the CPU time of the optimising compiler. -->
-    <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1</test.jvm.options>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.dunlin</groupId>
@@ -63,7 +58,7 @@
           </systemPropertyVariables>
           <environmentVariables>
             <!-- The nodes of the smoke tests live for seconds. -->
-            <DUNLIN_JAVA_OPTS>-XX:TieredStopAtLevel=1</DUNLIN_JAVA_OPTS>
+            <DUNLIN_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining</DUNLIN_JAVA_OPTS>
           </environmentVariables>
         </configuration>
       </plugin>

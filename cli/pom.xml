@@ -14,8 +14,6 @@
   <properties>
     <!-- Clusters mostly wait for their timeouts. -->
     <test.forks>2</test.forks>
-    <!-- These tests would not win back the CPU time of the optimising compiler. -->
-    <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1</test.jvm.options>
   </properties>
 
   <dependencies>

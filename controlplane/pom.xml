@@ -11,10 +11,6 @@
   <name>Dunlin controlplane</name>
   <description>The gRPC service that plans and runs changes to the cluster.</description>
 
-  <properties>
-    <protobuf.sources>${project.build.directory}/generated-sources/protobuf</protobuf.sources>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.dunlin</groupId>
@@ -136,8 +132,6 @@
               <sourceDirectories>
                 <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
               </sourceDirectories>
-              <outputDirectory>${protobuf.sources}</outputDirectory>
-              <registerAsCompilationRoot>false</registerAsCompilationRoot>
               <binaryMavenPlugins>
                 <binaryMavenPlugin>
                   <groupId>io.grpc</groupId>
@@ -146,33 +140,6 @@
                   <options>@generated=omit</options>
                 </binaryMavenPlugin>
               </binaryMavenPlugins>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <!-- What protoc writes is compiled apart and without lints, so that ours keep them all. -->
-          <execution>
-            <id>generated-sources</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>compile</goal>
-            </goals>
-            <configuration>
-              <compileSourceRoots>
-                <compileSourceRoot>${protobuf.sources}</compileSourceRoot>
-              </compileSourceRoots>
-              <failOnWarning>false</failOnWarning>
-              <showWarnings>false</showWarnings>
-              <proc>none</proc>
-              <annotationProcessorPaths combine.self="override"/>
-              <compilerArgs combine.self="override">
-                <arg>-Xlint:none</arg>
-                <arg>-nowarn</arg>
-              </compilerArgs>
             </configuration>
           </execution>
         </executions>

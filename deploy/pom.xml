@@ -17,8 +17,6 @@
     <!-- Only tests use these: a real Helm as a native library, and a parser of Terraform's language. -->
     <helm-java.version>0.0.19</helm-java.version>
     <hcl4j.version>0.9.8</hcl4j.version>
-    <!-- These tests would not win back the CPU time of the optimising compiler. -->
-    <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1</test.jvm.options>
   </properties>
 
   <dependencies>
@@ -91,16 +89,6 @@
           </environmentVariables>
         </configuration>
         <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludes>
-                <exclude>**/ImageTest.java</exclude>
-                <exclude>**/PackagesTest.java</exclude>
-                <exclude>**/TutorialTest.java</exclude>
-              </excludes>
-            </configuration>
-          </execution>
           <!-- Needs what `package` makes. -->
           <execution>
             <id>image</id>
@@ -110,9 +98,7 @@
             </goals>
             <configuration>
               <includes>
-                <include>**/ImageTest.java</include>
-                <include>**/PackagesTest.java</include>
-                <include>**/TutorialTest.java</include>
+                <include>**/*IT.java</include>
               </includes>
             </configuration>
           </execution>

@@ -13,8 +13,7 @@
 
   <properties>
     <!-- Clusters mostly wait for their timeouts. -->
-    <test.forks>2</test.forks>
-    <node.libraries.copied>false</node.libraries.copied>
+    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>
@@ -167,8 +166,6 @@
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
-              <!-- bin/dev verify must not overwrite jars that running tests use. -->
-              <skip>${node.libraries.copied}</skip>
             </configuration>
           </execution>
         </executions>

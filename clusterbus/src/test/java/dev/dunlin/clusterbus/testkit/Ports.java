@@ -18,8 +18,8 @@ public final class Ports {
     /// Distance from a client port to its bus port, as in Redis.
     private static final int BUS_OFFSET = 10_000;
 
-    private static final int RANGES = 5;
-    private static final int PER_FORK = 1_600;
+    private static final int RANGES = 8;
+    private static final int PER_FORK = 1_000;
     private static final int FORK =
             Integer.getInteger("test.fork.offset", 0) + Integer.getInteger("test.fork", 1);
     private static final int FIRST = 10_001 + (FORK - 1) % RANGES * PER_FORK;

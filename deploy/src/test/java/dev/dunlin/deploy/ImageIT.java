@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The image's programs as the chart starts them: each must start, answer its probes, and do its part for the cluster.
 ///
 /// Needs the image's jars, so it runs after Maven has packaged.
-class ImageTest {
+class ImageIT {
     private static final int START_SECONDS = 180;
     private static final int END_SECONDS = 60;
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the commands of docs/tutorial.md with the launchers, on free ports. It needs the jars, so it runs after Maven has packaged.
-class TutorialTest {
+class TutorialIT {
     /// A block of commands, and the block of output that follows it.
     private static final Pattern STEP = Pattern.compile("(?s)```sh\n(.*?)```\n\n```\n(.*?)```");
 
@@ -36,7 +36,7 @@ class TutorialTest {
                         """
                         cat >clusterctl <<'EOF'
                         #!/bin/sh
-                        export DUNLIN_NO_BUILD=1 DUNLIN_DIR=~/cluster DUNLIN_JAVA_OPTS=-XX:TieredStopAtLevel=1
+                        export DUNLIN_NO_BUILD=1 DUNLIN_DIR=~/cluster DUNLIN_JAVA_OPTS='-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining'
                         [ "$1" != up ] || set -- "$@" --port-base %d
                         exec "$CHECKOUT/clusterctl" "$@"
                         EOF

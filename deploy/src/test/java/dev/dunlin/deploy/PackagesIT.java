@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The archive and the Debian package, unpacked and started; `bin/dev package-check` installs them.
 ///
 /// Needs the jars, so it runs after Maven has packaged. To save time, their runtime is a script that calls this Java with the same modules.
-class PackagesTest {
+class PackagesIT {
     @TempDir private static Path temp;
 
     @BeforeAll
