@@ -101,11 +101,12 @@ final class CrowdClients {
         });
     }
 
-    /// Keeps many connections open, and uses one after the other.
+    /// Keeps many connections open, and uses one after the other. On a slow machine it goes on until it has reached a limit.
     Workers.Body crowd(int connections) {
         return stopped -> {
             var open = new ArrayDeque<PipelineClient>();
-            while (!stopped.getAsBoolean()) {
+            boolean refused = false;
+            while (!stopped.getAsBoolean() || (!refused && open.size() < connections)) {
                 try {
                     PipelineClient next =
                             open.size() < connections
@@ -115,10 +116,12 @@ final class CrowdClients {
                     Reply reply = next.ask("PING");
                     replies.reply(reply);
                     if (reply instanceof Reply.Failure) {
+                        refused = true;
                         open.removeLast().close();
                         LockSupport.parkNanos(RETRY_NS);
                     }
                 } catch (IOException closed) {
+                    refused = true;
                     replies.count("connections closed");
                     LockSupport.parkNanos(RETRY_NS);
                 }
