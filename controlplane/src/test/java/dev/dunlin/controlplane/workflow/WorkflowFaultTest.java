@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,9 @@ class WorkflowFaultTest {
 
     /// The usual run has a fault at every fourth call, and each kind of fault begins at another call. The long run has all.
     private static final int STRIDE = Repetition.of(4, 1);
+
+    /// Finding a key takes some 16,000 tries.
+    private static final Map<Integer, String> KEY_OF_SLOT = new ConcurrentHashMap<>();
 
     @TempDir Path temp;
 
@@ -127,7 +131,7 @@ class WorkflowFaultTest {
     }
 
     static String keyIn(int slot) {
-        return keysIn(slot).findFirst().orElseThrow();
+        return KEY_OF_SLOT.computeIfAbsent(slot, _ -> keysIn(slot).findFirst().orElseThrow());
     }
 
     private static Stream<String> keysIn(int slot) {
