@@ -55,7 +55,7 @@
     <protobuf.version>4.33.1</protobuf.version>
     <slf4j.version>2.0.17</slf4j.version>
 
-    <!-- JVM options of tests. Only the long run wins back the CPU time of the optimising compiler. -->
+    <!-- JVM options of tests. Most would not win back the CPU time of the optimising compiler. -->
     <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.options>
 
     <!-- Classes of tests that run at a time, each in a process of its own that has `test.fork` 1, 2, 3. -->

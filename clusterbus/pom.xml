@@ -14,6 +14,8 @@
   <properties>
     <!-- Clusters mostly wait for their timeouts. -->
     <test.forks>2</test.forks>
+    <!-- The simulation computes enough to win back the CPU time of the optimising compiler. -->
+    <test.jvm.options>-Xmx1g</test.jvm.options>
   </properties>
 
   <dependencies>
