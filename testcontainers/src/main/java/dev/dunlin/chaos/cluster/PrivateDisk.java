@@ -31,7 +31,13 @@ public final class PrivateDisk {
 
     /// {@return why this machine cannot provide a private disk; empty if it can}
     public static Optional<String> obstacle() {
-        return Shell.needsRoot("a private disk", "mkfs.ext4", "fsfreeze", "fallocate", "findmnt")
+        return Shell.needsRoot(
+                        "a private disk",
+                        "mkfs.ext4",
+                        "fsfreeze",
+                        "fallocate",
+                        "findmnt",
+                        "losetup")
                 .or(() ->
                         Files.exists(Path.of("/dev/loop-control"))
                                 ? Optional.empty()
@@ -140,7 +146,17 @@ public final class PrivateDisk {
                 UNMOUNT_MAX, () -> Shell.attempt("", "umount", mount.toString()).succeeded())) {
             throw new HarnessException("cannot unmount " + mount + "; kill the node first");
         }
+        // A new mount namespace gets a copy of the mount. While that exists, mounting the image
+        // would give the same failed file system again.
+        if (!Cluster.await(UNMOUNT_MAX, this::isDetached)) {
+            throw new HarnessException(
+                    mount + " is still mounted in another mount namespace; see lsns -t mnt");
+        }
         mount();
+    }
+
+    private boolean isDetached() {
+        return Shell.run("losetup", "--associated", image.toString()).isBlank();
     }
 
     private void mount() {
