@@ -3,7 +3,6 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.keyspace.Defragmenter;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
@@ -18,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Two nodes get the same commands. One of them is defragmented all the time, on an allocator that moves every block in each pass
 /// and detects damage and leaks. Their data and their snapshots must be the same.
 class DefragModelTest {
-    private static final int COMMANDS = Repetition.of("model.operations", 1_250, 2_500);
+    private static final int COMMANDS = Integer.getInteger("model.operations", 2_500);
 
     @ParameterizedTest
     @CsvSource({"1, false", "2, false", "3, true", "4, true"})
