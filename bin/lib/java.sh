@@ -90,8 +90,15 @@ class_cache() {
     [ -O "$folder" ] && [ -w "$folder" ] || return 0
     cache=$user_cache/${cache##*/}
   fi
-  is_current || record_cache "$@" || :
+  is_current || ! can_record || record_cache "$@" || :
   [ ! -s "$cache" ] || printf '%s\n' "$cache"
+}
+
+# A recording runs several nodes in one process. If it failed for a low limit of open files, no later start would have a cache.
+can_record() {
+  # shellcheck disable=SC3045
+  files_max=$(ulimit -Hn)
+  [ "$files_max" = unlimited ] || [ "$files_max" -ge 1024 ]
 }
 
 is_current() {

@@ -84,6 +84,15 @@ class LaunchersTest {
     }
 
     @Test
+    void givenALowLimitOfOpenFiles_whenANodeStarts_thenALaterStartRecordsTheCache()
+            throws Exception {
+        assertThat(shell.run("ulimit -n 150; " + START)).doesNotContain("AOTCache=");
+        assertThat(temp.resolve("recordings")).doesNotExist();
+
+        assertThat(shell.run(START)).contains("<-XX:AOTCache=");
+    }
+
+    @Test
     void givenNoMavenAndNoTerminal_whenANodeStarts_thenItNamesTheLineThatGetsIt() throws Exception {
         assertThat(shell.run(WITHOUT_MAVEN + "! ./dunlin-node"))
                 .contains("needs Maven", "bin/dev tools");

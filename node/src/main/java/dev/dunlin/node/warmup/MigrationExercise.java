@@ -16,9 +16,6 @@ final class MigrationExercise implements AutoCloseable {
     private static final int BATCHES = 6;
     private static final int KEYS_PER_BATCH = 10;
 
-    /// On a busy machine, a migration may miss its deadline and leave the slots at the source.
-    private static final int ATTEMPTS = 2;
-
     private final ScratchNode source;
     private final ScratchNode target;
     private final ScratchClient atSource;
@@ -62,23 +59,10 @@ final class MigrationExercise implements AutoCloseable {
             filled[i] = fillSlot();
             ranges.append(" " + filled[i] + " " + filled[i]);
         }
-        for (int attempt = 1; ; attempt++) {
-            try {
-                migrate(ranges.toString(), filled);
-                return;
-            } catch (IOException e) {
-                if (attempt == ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    private void migrate(String ranges, int[] slots) throws IOException {
         atSource.ask(
                 "CLUSTER MIGRATESLOTS SLOTSRANGE" + ranges + " NODE " + target.id(),
                 "CLUSTER GETSLOTMIGRATIONS");
-        for (int slot : slots) {
+        for (int slot : filled) {
             atSource.await("CLUSTER COUNTKEYSINSLOT " + slot, 0);
         }
     }
