@@ -26,7 +26,16 @@ final class LosslessTest {
 
     LosslessTest(Pinning pinning, Effort effort, Report report, int clients) {
         this.pinning = pinning;
-        this.effort = effort;
+        // The replica's CPU time counts as that of other processes, so no round is discarded.
+        this.effort =
+                new Effort(
+                        effort.rounds(),
+                        effort.measured(),
+                        effort.warmUp(),
+                        effort.keys(),
+                        effort.loadKeys(),
+                        effort.quietWaitMax(),
+                        Double.MAX_VALUE);
         this.report = report;
         this.clients = clients;
     }
