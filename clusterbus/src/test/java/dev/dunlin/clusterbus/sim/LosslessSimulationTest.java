@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /// Whole lossless clusters under random faults. `-Dsim.seeds=N` runs more seeds, `-Dseed=N` repeats one, `-Dsim.verbose=true` prints its trace.
 class LosslessSimulationTest {
-    private static final int SEEDS = Repetition.of("sim.seeds", 8, 200);
+    private static final int SEEDS = Repetition.of("sim.seeds", 12, 200);
 
     @Test
     void givenMixedFaults_whenTheyEnd_thenNoAcknowledgedWriteIsLostAndTheClusterHeals() {
