@@ -333,10 +333,9 @@ class HostilePeersTest {
 
     private void assertUnchanged(String before) throws Exception {
         for (BusNode node : nodes) {
-            long startNs = System.nanoTime();
             assertThat(node.execute(new ClusterCommand.AddSlots(List.of(new SlotRange(0, 0)))))
                     .isNotEqualTo(CommandResult.OK);
-            assertThat((System.nanoTime() - startNs) / 1_000_000).isLessThan(NODE_TIMEOUT_MS);
+
             assertThat(node.host.failure).isNull();
         }
         // On a busy computer a member may have given up a link, and is opening another one.

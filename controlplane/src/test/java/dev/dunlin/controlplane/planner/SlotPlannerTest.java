@@ -8,6 +8,7 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -140,18 +141,22 @@ class SlotPlannerTest {
     }
 
     @Test
-    void givenAThousandShards_whenRebalanced_thenItTakesLessThanTwoSeconds() {
+    void givenAThousandShards_whenRebalanced_thenItTakesLessThanTwoCpuSeconds() {
         var shards = new ArrayList<ShardSlots>();
         for (int i = 0; i < 1000; i++) {
             shards.add(new ShardSlots(id(i), SlotSet.EMPTY, 1));
         }
         shards.set(0, new ShardSlots(id(0), SlotSet.ALL, 1));
-        long startNs = System.nanoTime();
+        long startNs = cpuNs();
 
         var moves = SlotPlanner.rebalance(shards, 0);
 
         assertThat(moves).hasSize(999);
-        assertThat((System.nanoTime() - startNs) / 1e9).isLessThan(2);
+        assertThat((cpuNs() - startNs) / 1e9).isLessThan(2);
+    }
+
+    private static long cpuNs() {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
     @Test

@@ -17,9 +17,6 @@ class ClientLimitsTest {
     private static final String REQUEST = "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$2\r\nxy\r\n";
     private static final int MEGABYTE = 1 << 20;
 
-    /// How long another client may wait for a reply, on a machine that is busy with other things too.
-    private static final long ANSWER_MS_MAX = 2000;
-
     @TempDir private Path dir;
     private Node node;
     private RawConnection other;
@@ -121,6 +118,7 @@ class ClientLimitsTest {
         long before = usedBytes();
         try (var slow = new RawConnection(node.port())) {
             slow.send("GET v\r\n".repeat(100));
+            TestNodes.await("its replies wait", 60, () -> usedBytes() > before + 50L * MEGABYTE);
 
             assertOthersAreServed();
             for (int i = 0; i < 100; i++) {
@@ -178,11 +176,11 @@ class ClientLimitsTest {
         assertThat(TestNodes.ask(node, "PING")).isEqualTo("+PONG");
     }
 
+    /// The misbehaving client does nothing meanwhile. So a node that waits for it never answers.
     private void assertOthersAreServed() {
         for (int i = 0; i < 50; i++) {
-            long startNs = System.nanoTime();
+
             assertThat(other.call("PING")).isEqualTo("+PONG");
-            assertThat((System.nanoTime() - startNs) / 1_000_000).isLessThan(ANSWER_MS_MAX);
         }
     }
 

@@ -82,12 +82,11 @@ class FailoverTest {
     @Test
     void givenClientThatWrites_whenTheRoleIsHandedOver_thenItWaitsAndIsRefused() throws Exception {
         try (Node one = node("one");
-                Node two = node("two", "enable-debug-command", "yes")) {
+                Node two = node("two")) {
             follow(two, one.port());
-            try (var hanging = new RawConnection(two.port());
+            try (var freeze = new Freeze(two);
                     var writing = new RawConnection(one.port());
                     var operator = new RawConnection(one.port())) {
-                hanging.send("DEBUG SLEEP 1\r\n");
                 writing.call("SET", "a", "1");
                 assertThat(operator.call("FAILOVER")).isEqualTo("+OK");
                 assertThat(TestNodes.info(one, "master_failover_state"))
@@ -98,6 +97,7 @@ class FailoverTest {
                         .isEqualTo("-ERR REPLICAOF not allowed while failing over.");
                 writing.send("SET a 2\r\n");
                 assertThat(operator.call("GET", "a")).isEqualTo("$1");
+                freeze.end();
 
                 assertThat(writing.reply())
                         .isEqualTo("-READONLY You can't write against a read only replica.");
@@ -111,12 +111,11 @@ class FailoverTest {
     void givenTargetThatHangs_whenAbortedOrTimedOut_thenThePrimaryStaysAndWritesGoOn()
             throws Exception {
         try (Node one = node("one");
-                Node two = node("two", "enable-debug-command", "yes")) {
+                Node two = node("two")) {
             follow(two, one.port());
-            try (var hanging = new RawConnection(two.port());
+            try (var _ = new Freeze(two);
                     var writing = new RawConnection(one.port());
                     var operator = new RawConnection(one.port())) {
-                hanging.send("DEBUG SLEEP 3\r\n");
                 writing.call("SET", "a", "1");
                 assertThat(operator.call("FAILOVER")).isEqualTo("+OK");
                 writing.send("SET a 2\r\n");

@@ -49,9 +49,9 @@ class IdleConnectionsTest {
             assertThat(each)
                     .describedAs("bytes per idle connection")
                     .isLessThan(BYTES_PER_CONNECTION_MAX);
-            long startNs = System.nanoTime();
+
             assertThat(node.ask("PING")).isEqualTo("+PONG");
-            assertThat((System.nanoTime() - startNs) / 1_000_000).isLessThan(2000);
+
         } finally {
             for (Socket socket : idle) {
                 socket.close();

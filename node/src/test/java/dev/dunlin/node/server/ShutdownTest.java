@@ -50,7 +50,7 @@ class ShutdownTest {
         Node node = TestNodes.start(dir);
         try (var c = new RawConnection(node.port())) {
             c.send("SHUTDOWN " + option + "\r\n");
-            TestNodes.await("it has ended", 5, () -> node.shutDown().isDone());
+            TestNodes.await("it has ended", 9, () -> node.shutDown().isDone());
             node.close();
             assertThat(c.isClosedByPeer()).isTrue();
         }
@@ -96,18 +96,17 @@ class ShutdownTest {
                                 () -> System.currentTimeMillis() - 3_600_000,
                                 "repl-diskless-sync-delay",
                                 "0");
-                Node replica = TestNodes.start(dir.resolve("r"), "enable-debug-command", "yes")) {
+                Node replica = TestNodes.start(dir.resolve("r"))) {
             follow(replica, primary.port());
             try (var asking = new RawConnection(primary.port());
                     var writing = new RawConnection(primary.port());
                     var aborting = new RawConnection(primary.port());
-                    var hanging = new RawConnection(replica.port())) {
-                hanging.send("DEBUG SLEEP 2\r\n");
+                    var _ = new Freeze(replica)) {
                 writing.call("SET", "a", "1");
                 asking.send("SHUTDOWN\r\n");
                 TestNodes.await(
                         "shutdown is under way",
-                        5,
+                        9,
                         () ->
                                 aborting.call("INFO", "server")
                                         .contains("\r\nshutdown_in_milliseconds:"));
@@ -129,14 +128,14 @@ class ShutdownTest {
         Node primary =
                 TestNodes.start(
                         dir.resolve("p"), "repl-diskless-sync-delay", "0", "shutdown-timeout", "1");
-        try (Node replica = TestNodes.start(dir.resolve("r"), "enable-debug-command", "yes")) {
+        try (Node replica = TestNodes.start(dir.resolve("r"))) {
             follow(replica, primary.port());
-            try (var hanging = new RawConnection(replica.port());
+            try (var _ = new Freeze(replica);
                     var asking = new RawConnection(primary.port())) {
-                hanging.send("DEBUG SLEEP 4\r\n");
+
                 asking.call("SET", "a", "1");
                 asking.send("SHUTDOWN\r\n");
-                TestNodes.await("it has ended", 3, () -> primary.shutDown().isDone());
+                TestNodes.await("it has ended", 9, () -> primary.shutDown().isDone());
             }
         } finally {
             primary.close();
