@@ -43,6 +43,37 @@ class MonotonicEpochTest {
     }
 
     @Test
+    void givenANodeWithoutSlots_whenItJoinsAShardWithALowerEpoch_thenNothingHasGoneBack() {
+        History history =
+                MadeUpHistory.ofCluster().role("n9", "empty:9").role("n9", "replica:5").end();
+
+        assertThat(MonotonicEpoch.check(history)).isEmpty();
+    }
+
+    @Test
+    void givenAnotherRoleInBetween_whenEitherSeriesGoesBack_thenThatIsFound() {
+        History history =
+                MadeUpHistory.ofCluster()
+                        .role("n8", "primary:7")
+                        .role("n8", "empty:7")
+                        .role("n8", "replica:6")
+                        .role("n9", "empty:9")
+                        .role("n9", "replica:5")
+                        .role("n9", "primary:8")
+                        .end();
+
+        assertThat(MonotonicEpoch.check(history))
+                .map(Object::toString)
+                .satisfiesExactly(
+                        first ->
+                                assertThat(first)
+                                        .contains("n8 goes from primary:7 back to replica:6"),
+                        second ->
+                                assertThat(second)
+                                        .contains("n9 goes from empty:9 back to primary:8"));
+    }
+
+    @Test
     void givenTwoPrimariesEndInOneEpoch_whenChecked_thenBothAreNamed() {
         History history =
                 MadeUpHistory.ofCluster().role("n4", "primary:7").role("n1", "primary:7").end();
