@@ -320,6 +320,7 @@ class ArchitectureTest {
                     "health.Readiness",
                     "lossless.CommitLatency",
                     "lossless.CommitWaits",
+                    "lossless.StopLimit",
                     "persistence.SavePoints",
                     "persistence.SaveTries",
                     "persistence.aof.GroupCommit",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.client.HotSettings;
 import dev.dunlin.node.cluster.ClusterMember;
@@ -11,7 +12,9 @@ import dev.dunlin.node.command.Guards;
 import dev.dunlin.node.command.KeyRouting;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.durability.PrimaryLease;
+import dev.dunlin.node.lossless.StopLimit;
 import dev.dunlin.node.resp.RespError;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,7 @@ final class NodeGuards implements Guards, PrimaryLease {
     private final HotSettings settings;
     private final NodeState state;
     private final KeyRouting routing = new KeyRouting();
+    private final StopLimit stopLimit = new StopLimit();
     private @Nullable ClusterMember member;
 
     /// Until when CLIENT PAUSE holds commands back, by the loop's clock like all times here, and whether it holds back only writes.
@@ -155,18 +159,21 @@ final class NodeGuards implements Guards, PrimaryLease {
             // The new primary would send the client back.
             return true;
         }
+        ClusterMember joined = member;
+        if (joined != null && concernsLosslessData(joined, command)) {
+            if (isStopped(ctx, joined, client, command, args)) {
+                return mayWaitWhileStopped(ctx, joined.view())
+                        && !isForAnotherNode(ctx, client, command, args);
+            }
+            if (!command.concernsKeys() && !joined.mayServe()) {
+                return true;
+            }
+        }
         if (routing.mayWrite(client, command) && state.holdsWrites()) {
             return true;
         }
         if (state.touchesKeysUnderWay(client, command, args)) {
             return true;
-        }
-        ClusterMember joined = member;
-        if (joined != null
-                && concernsLosslessData(joined, command)
-                && (isStopped(ctx, joined, client, command, args)
-                        || (!command.concernsKeys() && !joined.mayServe()))) {
-            return joined.view().health().ok() && !isForAnotherNode(ctx, client, command, args);
         }
         if (joined == null
                 || joined.mayServe()
@@ -183,7 +190,7 @@ final class NodeGuards implements Guards, PrimaryLease {
     }
 
     /// {@return whether this primary of a lossless shard must not run the command now} It has no term, or a migration
-    /// has not decided yet who owns the keys. The command waits while the cluster is up, and is refused otherwise.
+    /// has not decided yet who owns the keys. The command waits for a limited time while the cluster is up, and is refused otherwise.
     private boolean isStopped(
             CommandContext ctx, ClusterMember joined, Client client, Command command, Args args) {
         if (!state.inSync().isCommitting() || !joined.view().health().ok()) {
@@ -194,6 +201,12 @@ final class NodeGuards implements Guards, PrimaryLease {
         }
         SlotSet stopped = joined.stoppedSlots();
         return !stopped.isEmpty() && routing.namesSlot(ctx, client, command, args, stopped);
+    }
+
+    private boolean mayWaitWhileStopped(CommandContext ctx, ClusterView view) {
+        long nodeTimeoutMs = ctx.services().settings().get(Directives.CLUSTER_NODE_TIMEOUT);
+        return view.health().ok()
+                && stopLimit.allowsWait(view.inSync().serial(), nodeTimeoutMs, ctx.steadyMs());
     }
 
     /// As in Redis, a client that asks the wrong node is redirected at once, even while writes are paused.
