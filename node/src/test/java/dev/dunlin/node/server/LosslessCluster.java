@@ -55,7 +55,7 @@ final class LosslessCluster implements AutoCloseable {
     private Node open(int index) throws Exception {
         Settings settings =
                 TestNodes.settings(
-                        dir.resolve("node" + index),
+                        home(index),
                         "port",
                         Integer.toString(ports.get(index)),
                         "cluster-enabled",
@@ -66,6 +66,8 @@ final class LosslessCluster implements AutoCloseable {
                         "yes",
                         "appendfsync",
                         appendfsync,
+                        "enable-debug-command",
+                        "yes",
                         "repl-diskless-sync-delay",
                         "0");
         Node node = Node.start(settings, () -> {}, disks.get(index));
@@ -83,7 +85,7 @@ final class LosslessCluster implements AutoCloseable {
 
     /// Deletes the data files of a stopped node, but not nodes.conf.
     void deleteData(int index) throws IOException {
-        Path home = dir.resolve("node" + index);
+        Path home = home(index);
         Files.deleteIfExists(home.resolve("dump.rdb"));
         try (Stream<Path> files = Files.list(home.resolve("appendonlydir"))) {
             for (Path file : files.toList()) {
@@ -92,14 +94,17 @@ final class LosslessCluster implements AutoCloseable {
         }
     }
 
+    Path home(int index) {
+        return dir.resolve("node" + index);
+    }
+
     FaultyDisk disk(int index) {
         return disks.get(index);
     }
 
     /// {@return the file that a node writes during BGREWRITEAOF}
     Path temporaryBase(int index) {
-        return dir.resolve("node" + index)
-                .resolve("temp-rewriteaof-bg-" + ports.get(index) + ".aof");
+        return home(index).resolve("temp-rewriteaof-bg-" + ports.get(index) + ".aof");
     }
 
     String id(int index) {
@@ -132,6 +137,13 @@ final class LosslessCluster implements AutoCloseable {
                                                 && status(i, "members").contains(",")
                                                 && status(i, "state").equals("ok")
                                                 && status(i, "migrations").equals("0")));
+    }
+
+    /// Starts to migrate the slot of [#TAG] from node 0 to node 1, and waits until the migration has halted in `state`.
+    void migrateUntil(String state) {
+        ask(0, "DEBUG", "HALT-SLOT-MIGRATIONS", state);
+        run(List.of(0), "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "5061", "5061", "NODE", id(1));
+        await("the migration halts", () -> ask(0, "CLUSTER", "GETSLOTMIGRATIONS").contains(state));
     }
 
     /// Sends a command to each of `candidates` in turn, until one runs it. {@return the reply}
