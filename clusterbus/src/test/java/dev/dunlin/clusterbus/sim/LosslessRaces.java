@@ -27,7 +27,8 @@ final class LosslessRaces {
                     LosslessRaces::dieWithUncommittedTail,
                     LosslessRaces::dieWithTheInformedKeeper,
                     LosslessRaces::dieWhileChangingKeepers,
-                    LosslessRaces::migrateWithoutNews);
+                    LosslessRaces::migrateWithoutNews,
+                    LosslessRaces::takeOverUnnoticed);
 
     /// After this many seeds, every race has run.
     static final int COUNT = RACES.size();
@@ -168,6 +169,14 @@ final class LosslessRaces {
         runAtMost(1_000, () -> !recordOf(primary).slots().contains(0));
         cluster.network.losesRecords = (from, to, _) -> from == target && to == primary;
         cluster.runFor(1_000);
+    }
+
+    /// The replica is told to take over, and the primary hears of that only after its lease has ended.
+    private void takeOverUnnoticed() {
+        cluster.isolate(primary);
+        force(replica);
+        cluster.runFor(leaseMs + random.nextInt(500));
+        healAndWait();
     }
 
     /// Cuts the replication link for long enough that the primary tries to drop the replica, and goes on writing if it can.

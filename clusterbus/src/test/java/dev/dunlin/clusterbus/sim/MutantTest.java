@@ -16,8 +16,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Shows that the simulation of lossless mode can fail: each known mistake must lose an acknowledged write, or let two nodes serve a slot.
-///
-/// A member that acknowledges an older term is not among them. No known race loses a write by that alone; `CommitTrackerTest` checks the rule.
 class MutantTest {
     private static final int SEEDS_MAX = Integer.getInteger("mutant.seeds", 200);
 
@@ -30,6 +28,14 @@ class MutantTest {
         var noCheck = new Edit("engine/Terms.java", "!newest.members().contains(me) ||", "");
         return List.of(
                 Mutant.of("any replica may stand", anyMember, noCheck),
+                Mutant.of(
+                        "a member acknowledges an older term",
+                        new Edit(
+                                "sim/SimHost.java",
+                                "deleteOldCopies(); write();",
+                                "deleteOldCopies(); write(); cluster.nodes().stream().filter(other -> other != node && other.running()"
+                                        + " && other.shard().equals(node.shard())).forEach(inSync::acknowledge);"),
+                        new Edit("engine/CommitTracker.java", "&& term >= leadership.term()", "")),
                 Mutant.of(
                         "the primary stops waiting before the drop is written",
                         new Edit("engine/InSyncViews.java", "held.members().stream(),", "")),
