@@ -18,6 +18,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # UpgradeTest builds the releases from the history.
+          fetch-depth: 0
       - uses: ./.github/actions/toolchain
       - run: sudo .ci/run --long
         timeout-minutes: 110

@@ -11,8 +11,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// The commands of clusterctl on Dunlin nodes in lossless mode.
 class LosslessClusterTest {
     @Test
-    void givenALosslessCluster_whenItFailsOverGrowsShrinksAndTurnsAsync_thenEveryWriteIsThere(
-            @TempDir Path temp) throws Exception {
+    void
+            givenALosslessCluster_whenItFailsOverGrowsShrinksIsRestoredAndTurnsAsync_thenEveryWriteIsThere(
+                    @TempDir Path temp) throws Exception {
         var cluster = new TestCluster(temp, DunlinNode.program(temp), "--durability", "lossless");
         try {
             cluster.up();
@@ -36,6 +37,17 @@ class LosslessClusterTest {
                 assertComplete(cluster, 4);
                 load.awaitWrites(100);
 
+                load.stop();
+                assertThat(load.lostOrWrong()).isEmpty();
+
+                String backups = temp.resolve("backups").toString();
+                cluster.ok("backup", backups);
+                cluster.ok("restore", backups, "--flush", "--yes");
+                assertThat(load.lostOrWrong()).isEmpty();
+                assertComplete(cluster, 4);
+            }
+            try (var load = new WriteLoad(cluster.port(1))) {
+                load.awaitWrites(100);
                 cluster.ok("durability", "async", "--yes");
                 assertThat(cluster.status().has("durability")).isFalse();
                 load.awaitWrites(100);
