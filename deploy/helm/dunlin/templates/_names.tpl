@@ -219,6 +219,10 @@ log-timestamp-format iso8601
 # The node looks up the address of this name when it starts.
 - --cluster-announce-ip
 - {{ include "dunlin.nodeHost" (dict "root" . "pod" "$(POD_NAME)") | quote }}
+{{- if include "dunlin.lossless" . }}
+- --cluster-announce-location
+- $(POD_ZONE)/$(POD_MACHINE)
+{{- end }}
 {{- include "dunlin.nodeSecurityArgs" . }}
 {{- end -}}
 

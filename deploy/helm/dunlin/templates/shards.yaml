@@ -97,6 +97,17 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            {{- if include "dunlin.lossless" . }}
+            - name: POD_MACHINE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
+            # Empty unless Kubernetes copies this label from the machine to the pod.
+            - name: POD_ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            {{- end }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}

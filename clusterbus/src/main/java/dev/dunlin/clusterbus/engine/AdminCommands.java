@@ -209,6 +209,7 @@ final class AdminCommands {
             myself.humanNodename = config.humanNodename();
             core.outbox.save();
         }
+        myself.location = config.location();
         if (config.replicaNoFailover()) {
             myself.set(NodeFlags.NO_FAILOVER);
         } else {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param announced how other nodes reach us; if the ip is empty, we learn it from the first
 ///     connections
 /// @param humanNodename human-readable name to announce, null for none
+/// @param location the zone and the machine, over which keepers are spread
 /// @param nodeTimeoutMs `cluster-node-timeout`
 /// @param leaseMs how long an answered ping of a primary lets it serve, 0 for a third of the node
 ///     timeout; all nodes of a cluster must agree on it
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record EngineConfig(
         NodeAddress announced,
         @Nullable String humanNodename,
+        Location location,
         long nodeTimeoutMs,
         long leaseMs,
         boolean fastFailover,
@@ -67,7 +70,22 @@ public record EngineConfig(
     /// {@return the defaults of redis.conf}
     public static EngineConfig defaults(NodeAddress announced) {
         return new EngineConfig(
-                announced, null, 15_000, 0, true, 10, 10, 1, true, true, false, 0, 60, 5000, 2000);
+                announced,
+                null,
+                Location.UNKNOWN,
+                15_000,
+                0,
+                true,
+                10,
+                10,
+                1,
+                true,
+                true,
+                false,
+                0,
+                60,
+                5000,
+                2000);
     }
 
     /// How often the engine has to be ticked: every 100 ms, as in Redis, or more often when the
@@ -116,6 +134,7 @@ public record EngineConfig(
         return new EngineConfig(
                 announced,
                 humanNodename,
+                location,
                 newNodeTimeoutMs,
                 0,
                 fastFailover,
@@ -126,6 +145,27 @@ public record EngineConfig(
                 requireFullCoverage,
                 replicaNoFailover,
                 0,
+                blacklistTtlSeconds,
+                manualFailoverTimeoutMs,
+                writableDelayMs);
+    }
+
+    /// {@return the same settings for a node with another address or location}
+    public EngineConfig at(NodeAddress newAnnounced, Location newLocation) {
+        return new EngineConfig(
+                newAnnounced,
+                humanNodename,
+                newLocation,
+                nodeTimeoutMs,
+                leaseMs,
+                fastFailover,
+                replicaValidityFactor,
+                replicaPingPeriodSeconds,
+                migrationBarrier,
+                allowReplicaMigration,
+                requireFullCoverage,
+                replicaNoFailover,
+                pingIntervalMs,
                 blacklistTtlSeconds,
                 manualFailoverTimeoutMs,
                 writableDelayMs);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.ShardId;
@@ -10,6 +11,7 @@ import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
+import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
 import java.util.Objects;
@@ -99,12 +101,14 @@ final class GossipRules {
         }
         String hostname = null;
         String nodename = null;
+        sender.location = Location.UNKNOWN;
         for (PingExtension extension : gossip.extensions()) {
             switch (extension) {
                 case HostnameExt(String name) -> hostname = name;
                 case HumanNodenameExt(String name) -> nodename = name;
                 case ShardIdExt(ShardId shardId) -> adoptShardId(sender, shardId);
                 case HistoryExt history -> sender.history = history;
+                case LocationExt(Location location) -> sender.location = location;
                 case ForgottenNodeExt forgotten -> forgotten(sender, forgotten);
             }
         }

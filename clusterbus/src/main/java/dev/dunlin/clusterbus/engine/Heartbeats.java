@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.wire.BusHeader;
@@ -12,6 +13,7 @@ import dev.dunlin.clusterbus.wire.Pong;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
+import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
 import java.util.ArrayList;
@@ -209,6 +211,9 @@ final class Heartbeats {
             extensions.add(
                     new HistoryExt(
                             core.position().epoch(), core.status.link() == HostStatus.Link.UP));
+        }
+        if (receiver.isKeeperCapable && !myself.location.equals(Location.UNKNOWN)) {
+            extensions.add(new LocationExt(myself.location));
         }
         return extensions;
     }

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.TreeSet;
 
 /// Chooses the keepers of our shard, and replaces them one at a time.
 ///
-/// Keepers on different hosts come first, then primaries with slots. A shard needs a majority of those primaries anyway, so in a
-/// cluster of three shards such keepers fail only when the cluster does.
+/// Keepers in different zones and on different machines come first, then primaries with slots. A shard needs a majority of those
+/// primaries anyway, so in a cluster of three shards such keepers fail only when the cluster does.
 ///
 /// A change takes two records. The first names the old and the new keepers, and needs a majority of both.
 final class KeeperChoice {
@@ -19,7 +20,7 @@ final class KeeperChoice {
     private static final int FAILED_TIMEOUTS = 2;
 
     private static final int USABLE_WEIGHT = 100;
-    private static final int HOST_WEIGHT = 10;
+    private static final int PLACE_WEIGHT = 10;
 
     private final Core core;
     private final Terms terms;
@@ -103,7 +104,8 @@ final class KeeperChoice {
 
     private int score(List<NodeId> keepers) {
         int score = 0;
-        var hosts = new TreeSet<String>();
+        var zones = new HashSet<Integer>();
+        var machines = new HashSet<Location>();
         for (NodeId id : keepers) {
             Node node = core.table.find(id);
             boolean lost =
@@ -112,12 +114,22 @@ final class KeeperChoice {
                                     && core.nowMs - node.failedAtMs
                                             > FAILED_TIMEOUTS * core.config.nodeTimeoutMs());
             if (node != null && !lost && !departures.contains(id)) {
+                int zone = node.location.zone();
                 score +=
                         USABLE_WEIGHT
-                                + (hosts.add(node.address.ip()) ? HOST_WEIGHT : 0)
+                                + (zone != 0 && zones.add(zone) ? PLACE_WEIGHT : 0)
+                                + (machines.add(machineOf(node)) ? PLACE_WEIGHT : 0)
                                 + (node.isVoter() ? 1 : 0);
             }
         }
         return score;
+    }
+
+    /// A node that does not name its machine is taken to share it with the nodes of the same zone and IP address.
+    private static Location machineOf(Node node) {
+        Location named = node.location;
+        return named.machine() != 0
+                ? named
+                : new Location(named.zone(), node.address.ip().hashCode());
     }
 }

@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.KeptRecord;
+import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
@@ -72,6 +73,9 @@ final class Node implements Comparable<Node> {
     /// What its last heartbeat said about that offset; null unless it is a Dunlin replica of our
     /// shard.
     @Nullable HistoryExt history;
+
+    /// What its last heartbeat said about its zone and machine. It is not stored.
+    Location location = Location.UNKNOWN;
 
     /// Whether its last heartbeat named any slots, as its own or as those of its primary.
     boolean claimsSlots;

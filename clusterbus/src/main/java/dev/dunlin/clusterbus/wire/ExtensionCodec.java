@@ -8,6 +8,7 @@ import static dev.dunlin.clusterbus.wire.FrameLayout.EXTENSION_TYPE_AT;
 import static dev.dunlin.clusterbus.wire.FrameLayout.ID_BYTES;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardId;
@@ -15,6 +16,7 @@ import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
+import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
 import io.netty.buffer.ByteBuf;
@@ -32,6 +34,9 @@ final class ExtensionCodec {
     /// Dunlin's own, far from the types of Redis and Valkey.
     private static final int HISTORY = 0xd001;
 
+    private static final int LOCATION = 0xd002;
+
+    private static final int LOCATION_BYTES = EXTENSION_HEADER_BYTES + 2 * Integer.BYTES;
     private static final int HISTORY_BYTES = EXTENSION_HEADER_BYTES + 2 * Long.BYTES;
 
     private static final int FORGOTTEN_NODE_BYTES = EXTENSION_HEADER_BYTES + ID_BYTES + Long.BYTES;
@@ -61,6 +66,11 @@ final class ExtensionCodec {
                 writeType(out, HISTORY);
                 out.writeLong(epoch);
                 out.writeBoolean(linkUp);
+            }
+            case LocationExt(Location(int zone, int machine)) -> {
+                writeType(out, LOCATION);
+                out.writeInt(zone);
+                out.writeInt(machine);
             }
         }
         out.writeZero(-(out.writerIndex() - start) & (EXTENSION_ALIGNMENT - 1));
@@ -96,7 +106,7 @@ final class ExtensionCodec {
                 throw new Malformed(DecodeFailure.BAD_EXTENSION);
             }
             int type = frame.getUnsignedShort(at + EXTENSION_TYPE_AT);
-            if (type <= SHARD_ID || type == HISTORY) {
+            if (type <= SHARD_ID || type == HISTORY || type == LOCATION) {
                 PingExtension extension = readKnown(frame, at, (int) length, type);
                 if (extension == null) {
                     ignored++;
@@ -125,6 +135,7 @@ final class ExtensionCodec {
                             ? new HistoryExt(
                                     frame.getLong(payload), frame.getBoolean(payload + Long.BYTES))
                             : null;
+            case LOCATION -> length >= LOCATION_BYTES ? location(frame, payload) : null;
             default -> length == SHARD_ID_BYTES ? shardId(frame, payload) : null;
         };
     }
@@ -147,6 +158,11 @@ final class ExtensionCodec {
     private static @Nullable PingExtension shardId(ByteBuf frame, int payload) {
         ShardId shardId = ShardId.parse(Fields.text(frame, payload, ID_BYTES));
         return shardId == null ? null : new ShardIdExt(shardId);
+    }
+
+    private static PingExtension location(ByteBuf frame, int payload) {
+        return new LocationExt(
+                new Location(frame.getInt(payload), frame.getInt(payload + Integer.BYTES)));
     }
 
     private static long ttlSeconds(long unsigned) {

@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
@@ -125,6 +126,7 @@ final class EngineHarness {
         return new EngineConfig(
                 NodeAddress.of("10.0.0.1", 7000, 17_000),
                 null,
+                Location.UNKNOWN,
                 NODE_TIMEOUT_MS,
                 0,
                 fastFailover,

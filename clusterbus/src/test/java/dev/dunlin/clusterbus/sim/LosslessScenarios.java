@@ -5,6 +5,7 @@ import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.model.InSyncView;
+import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -93,7 +94,7 @@ final class LosslessScenarios {
 
     private void fault() {
         SimNode node = faults.any();
-        switch (random.nextInt(31)) {
+        switch (random.nextInt(32)) {
             case 0, 1 -> cluster.kill(node);
             case 2 -> cluster.powerOff(node);
             case 3 -> cluster.killMidStep(node, random.nextInt(30));
@@ -121,8 +122,15 @@ final class LosslessScenarios {
             case 27 -> release(node);
             case 28 -> switchOffAndOn(node);
             case 29 -> loseRecords();
+            case 30 -> relocate();
             default -> dieAfterDropping(node);
         }
+    }
+
+    /// All shards may then change their keepers at once.
+    private void relocate() {
+        cluster.nodes()
+                .forEach(node -> node.locate(new Location(random.nextInt(4), random.nextInt(5))));
     }
 
     private void restartAll() {

@@ -8,6 +8,7 @@ import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.KeptRecordText;
+import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
@@ -78,6 +79,7 @@ public final class SimCluster {
         return new EngineConfig(
                 base.announced(),
                 null,
+                Location.UNKNOWN,
                 1000,
                 0,
                 true,
@@ -95,23 +97,10 @@ public final class SimCluster {
 
     /// {@return the same for nodes that announce a name beside their address, or in place of it}
     public static EngineConfig configWithNames(boolean inPlaceOfAddresses) {
-        EngineConfig base = config();
-        return new EngineConfig(
-                new NodeAddress(inPlaceOfAddresses ? "name" : "", PORT, BUS_PORT, 0, "name"),
-                base.humanNodename(),
-                base.nodeTimeoutMs(),
-                base.leaseMs(),
-                base.fastFailover(),
-                base.replicaValidityFactor(),
-                base.replicaPingPeriodSeconds(),
-                base.migrationBarrier(),
-                base.allowReplicaMigration(),
-                base.requireFullCoverage(),
-                base.replicaNoFailover(),
-                base.pingIntervalMs(),
-                base.blacklistTtlSeconds(),
-                base.manualFailoverTimeoutMs(),
-                base.writableDelayMs());
+        return config().at(
+                        new NodeAddress(
+                                inPlaceOfAddresses ? "name" : "", PORT, BUS_PORT, 0, "name"),
+                        Location.UNKNOWN);
     }
 
     /// {@return a formed cluster of `primaries` shards with `replicas` replicas each, all running and in state ok}
@@ -228,22 +217,9 @@ public final class SimCluster {
     }
 
     private EngineConfig configOf(int index) {
-        return new EngineConfig(
+        return template.at(
                 announcedBy(index, index < nodes.size() ? nodes.get(index).ip : ip(index)),
-                template.humanNodename(),
-                template.nodeTimeoutMs(),
-                template.leaseMs(),
-                template.fastFailover(),
-                template.replicaValidityFactor(),
-                template.replicaPingPeriodSeconds(),
-                template.migrationBarrier(),
-                template.allowReplicaMigration(),
-                template.requireFullCoverage(),
-                template.replicaNoFailover(),
-                template.pingIntervalMs(),
-                template.blacklistTtlSeconds(),
-                template.manualFailoverTimeoutMs(),
-                template.writableDelayMs());
+                Location.UNKNOWN);
     }
 
     /// `node`, which is down, comes back under another address; its name leads there.

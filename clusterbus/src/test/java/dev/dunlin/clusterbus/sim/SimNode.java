@@ -10,6 +10,7 @@ import dev.dunlin.clusterbus.engine.Event;
 import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.HistoryStamp;
+import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.PersistedState;
 import dev.dunlin.clusterbus.model.ShardId;
@@ -559,5 +560,13 @@ public final class SimNode {
     /// {@return the engine, for tests that look deeper}
     ClusterEngine engine() {
         return Objects.requireNonNull(engine);
+    }
+
+    /// An operator tells the node its zone and its machine.
+    void locate(Location location) {
+        config = config.at(config.announced(), location);
+        if (running()) {
+            deliverLater(new Event.ConfigChanged(config, nowMs()));
+        }
     }
 }

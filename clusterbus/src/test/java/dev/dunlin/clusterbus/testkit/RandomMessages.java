@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.testkit;
 
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.clusterbus.model.KeptRecord;
+import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.Member;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
@@ -33,6 +34,7 @@ import dev.dunlin.clusterbus.wire.Update;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
+import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
 import java.util.ArrayList;
@@ -136,10 +138,11 @@ public final class RandomMessages {
     }
 
     private static PingExtension extension(RandomGenerator random) {
-        return switch (random.nextInt(4)) {
+        return switch (random.nextInt(5)) {
             case 0 -> new HostnameExt("a".repeat(1 + random.nextInt(255)));
             case 1 -> new HumanNodenameExt("rack/" + random.nextInt(1_000_000));
             case 2 -> new ForgottenNodeExt(NodeId.random(random), random.nextLong(1_000_000));
+            case 3 -> new LocationExt(new Location(random.nextInt(), random.nextInt()));
             default -> new ShardIdExt(ShardId.random(random));
         };
     }

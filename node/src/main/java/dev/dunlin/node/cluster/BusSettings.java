@@ -3,6 +3,7 @@ package dev.dunlin.node.cluster;
 
 import dev.dunlin.clusterbus.BusConfig;
 import dev.dunlin.clusterbus.engine.EngineConfig;
+import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
@@ -25,6 +26,7 @@ public final class BusSettings {
         settings.onChange(
                 onChange,
                 Directives.REPL_PING_REPLICA_PERIOD,
+                Directives.AVAILABILITY_ZONE,
                 Directives.PORT,
                 NetworkDirectives.TLS_PORT,
                 NetworkDirectives.BIND_SOURCE_ADDR);
@@ -90,6 +92,7 @@ public final class BusSettings {
         return new EngineConfig(
                 announced,
                 nodename.isEmpty() ? null : nodename,
+                location(settings),
                 settings.get(Directives.CLUSTER_NODE_TIMEOUT),
                 0,
                 settings.get(Directives.CLUSTER_FAST_FAILOVER),
@@ -103,5 +106,13 @@ public final class BusSettings {
                 settings.get(Directives.CLUSTER_BLACKLIST_TTL),
                 settings.get(Directives.CLUSTER_MANUAL_FAILOVER_TIMEOUT),
                 settings.awaitsNews() ? defaults.writableDelayMs() : 0);
+    }
+
+    private static Location location(Settings settings) {
+        String text = settings.get(Directives.CLUSTER_ANNOUNCE_LOCATION);
+        int slash = text.indexOf('/');
+        return Location.of(
+                slash > 0 ? text.substring(0, slash) : settings.get(Directives.AVAILABILITY_ZONE),
+                text.substring(slash + 1));
     }
 }

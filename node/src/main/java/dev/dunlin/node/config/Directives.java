@@ -253,6 +253,8 @@ public final class Directives {
             "host name that can be announced to clients instead of the address");
     public static final Setting<String> CLUSTER_ANNOUNCE_HUMAN_NODENAME = CLUSTER.mutable("cluster-announce-human-nodename", text("name without spaces", SpecialTypes::nodename), "",
             "a readable node name, which other nodes learn too");
+    public static final Setting<String> CLUSTER_ANNOUNCE_LOCATION = CLUSTER.mutable("cluster-announce-location", text("`zone/machine`", SpecialTypes::location), "",
+            "where the node runs, so that lossless mode can spread keepers; an empty zone stands for `availability-zone`, an empty machine for the IP address. Not in Redis");
     public static final Setting<Integer> CLUSTER_ANNOUNCE_PORT = CLUSTER.mutable("cluster-announce-port", integer(0, 65535), 0,
             "port announced to clients; 0 for `port`");
     public static final Setting<Integer> CLUSTER_ANNOUNCE_TLS_PORT = CLUSTER.mutable("cluster-announce-tls-port", integer(0, 65535), 0,

@@ -66,6 +66,17 @@ final class SpecialTypes {
         return name;
     }
 
+    /// {@return the same text}
+    ///
+    /// @throws IllegalArgumentException when it is neither empty nor `zone/machine`
+    static String location(String text) {
+        if (!text.isEmpty() && text.indexOf('/') < 0) {
+            throw new IllegalArgumentException(
+                    "a location is zone/machine, such as eu-1a/host-7; either part may be empty");
+        }
+        return text;
+    }
+
     /// For a directive that a node does not obey and that would do harm if it were ignored: every value but one is refused.
     ///
     /// @param refusal why, and what to do instead

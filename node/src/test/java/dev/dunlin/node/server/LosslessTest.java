@@ -6,6 +6,7 @@ import static dev.dunlin.node.server.LosslessCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.testkit.Await;
+import dev.dunlin.clusterbus.testkit.Repetition;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -213,6 +215,26 @@ class LosslessTest {
                 });
 
         assertThat(cluster.run(all, "SCARD", KEY)).isEqualTo(":" + acknowledged.size());
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
+    void givenTwoKeepersInOneZone_whenTheNodesSaySo_thenOneIsReplaced() throws Exception {
+        LosslessCluster cluster = start("everysec");
+        assertThat(cluster.ask(0, "CONFIG", "SET", "cluster-announce-location", "a"))
+                .contains("zone/machine");
+
+        for (int node : List.of(0, 1, 3, 4)) {
+            cluster.ask(node, "CONFIG", "SET", "cluster-announce-location", "a/host-" + node);
+        }
+        cluster.ask(2, "CONFIG", "SET", "availability-zone", "b");
+        cluster.ask(5, "CONFIG", "SET", "cluster-announce-location", "c/");
+
+        await(
+                "each zone has a keeper",
+                () ->
+                        List.of(cluster.status(0, "keepers").split(","))
+                                .containsAll(List.of(cluster.id(2), cluster.id(5))));
     }
 
     @Test

@@ -3,4 +3,9 @@ package dev.dunlin.clusterbus.wire.ext;
 
 /// One extension of a PING, PONG or MEET.
 public sealed interface PingExtension
-        permits HostnameExt, HumanNodenameExt, ForgottenNodeExt, ShardIdExt, HistoryExt {}
+        permits HostnameExt,
+                HumanNodenameExt,
+                ForgottenNodeExt,
+                ShardIdExt,
+                HistoryExt,
+                LocationExt {}
