@@ -334,8 +334,7 @@ class HostilePeersTest {
     private void assertUnchanged(String before) throws Exception {
         for (BusNode node : nodes) {
             assertThat(node.execute(new ClusterCommand.AddSlots(List.of(new SlotRange(0, 0)))))
-                    .isNotEqualTo(CommandResult.OK);
-
+                    .isEqualTo(CommandResult.error("Slot 0 is already busy"));
             assertThat(node.host.failure).isNull();
         }
         // On a busy computer a member may have given up a link, and is opening another one.

@@ -26,10 +26,11 @@ import org.slf4j.LoggerFactory;
 class PlannedEndTest {
     private static final Logger LOG = LoggerFactory.getLogger(PlannedEndTest.class);
 
+    /// Without a hand-over, slots would be out of service for longer than half of this.
     private static final int NODE_TIMEOUT_MS = 15_000;
 
-    /// Without a hand-over, slots would be out of service for longer than this.
-    private static final long GAP_MS_MAX = NODE_TIMEOUT_MS / 2;
+    /// It takes a few milliseconds if a processor is free, but longer on a busy machine.
+    private static final long GAP_MS_MAX = 3000;
 
     private static final String[] OPTIONS = {
         "--auto-failover-on-shutdown", "yes", "--save", "3600 1"
