@@ -261,8 +261,11 @@ final class Membership {
         core.topologyChanged();
     }
 
+    /// Removes a node on an operator's order, and ignores gossip about it for this long.
     void forgetForAWhile(Node node, long ttlSeconds) {
         blacklist.add(node.id(), core.nowMs + ttlSeconds * 1000, core.nowMs);
         forget(node);
+        // One nodes.conf that still has the node after a power cut would bring it back everywhere.
+        core.outbox.saveAndSync();
     }
 }

@@ -212,6 +212,17 @@ class CommandsTest {
     }
 
     @Test
+    void givenForget_whenANodeIsRemoved_thenAPowerCutCannotBringItBack() {
+        primary.clear();
+
+        ok(primary, new ClusterCommand.Forget(FIVE));
+
+        assertThat(primary.all(Effect.Persist.class))
+                .singleElement()
+                .satisfies(persist -> assertThat(persist.fsync()).isTrue());
+    }
+
+    @Test
     void givenForget_whenItDoesNotFit_thenTheErrorsAreRediss() {
         refused(primary, new ClusterCommand.Forget(NOBODY), "ERR Unknown node " + NOBODY);
         refused(
