@@ -10,7 +10,9 @@ import dev.dunlin.controlplane.topology.Topology;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// What all nodes said about the cluster in one round of questions.
@@ -120,13 +122,26 @@ public record ClusterSnapshot(Topology topology, Map<HostPort, Report> reports) 
     }
 
     /// {@return the nodes whose view of owners, roles or members differs from the joined one}
+    ///
+    /// Members that have no slots and do not answer are left out. Gossip does not say whom a replica
+    /// follows, so a node that has joined since such a member went down could never agree.
     public List<HostPort> disagreeing() {
-        String joined = topology.fingerprint();
+        Set<NodeId> absent =
+                topology.nodes().stream()
+                        .filter(node -> node.slots().isEmpty() && answerOf(node).isEmpty())
+                        .map(ClusterNode::id)
+                        .collect(Collectors.toSet());
+        String joined = fingerprint(topology.nodes(), absent);
         return reports.entrySet().stream()
                 .filter(entry ->
                         entry.getValue() instanceof Report.Answered answered
-                                && !new Topology(answered.view()).fingerprint().equals(joined))
+                                && !fingerprint(answered.view(), absent).equals(joined))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    private static String fingerprint(List<ClusterNode> view, Set<NodeId> without) {
+        return new Topology(view.stream().filter(node -> !without.contains(node.id())).toList())
+                .fingerprint();
     }
 }

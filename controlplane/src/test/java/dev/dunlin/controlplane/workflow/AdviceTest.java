@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.HealthChecks;
+import dev.dunlin.controlplane.nodeclient.ClusterNodesParser;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -188,6 +190,41 @@ class AdviceTest {
                                             .contains("another node has this address"));
             assertThat(snapshot.served())
                     .isEqualTo(cluster.at(WorkflowFaultTest.at(7002)).slots.complement());
+        }
+    }
+
+    @Test
+    void givenADeadReplicaThatOneNodeKnowsOnlyFromGossip_whenChecked_thenTheNodesAgree()
+            throws Exception {
+        assertThat(withUnknownPrimaryOfAReplica(false).agreed()).isTrue();
+    }
+
+    @Test
+    void givenARunningReplicaThatOneNodeKnowsOnlyFromGossip_whenChecked_thenThatNodeDisagrees()
+            throws Exception {
+        assertThat(withUnknownPrimaryOfAReplica(true).disagreeing())
+                .containsExactly(WorkflowFaultTest.at(7002));
+    }
+
+    /// {@return a snapshot in which 7002 does not know whom the replica 7006 follows}
+    private ClusterSnapshot withUnknownPrimaryOfAReplica(boolean replicaIsUp) throws Exception {
+        var cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        var replica = cluster.at(WorkflowFaultTest.at(7006));
+        replica.up = replicaIsUp;
+        try (var harness =
+                new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+            ClusterSnapshot snapshot = harness.changes.snapshot();
+            var answer = snapshot.answered(WorkflowFaultTest.at(7002)).orElseThrow();
+            var view = new ArrayList<>(answer.view());
+            view.removeIf(node -> node.id().equals(replica.id));
+            view.addAll(
+                    ClusterNodesParser.parse(
+                            replica.id + " 127.0.0.1:7006@17006 slave - 0 0 0 disconnected"));
+            var reports = new TreeMap<HostPort, ClusterSnapshot.Report>(snapshot.reports());
+            reports.put(
+                    WorkflowFaultTest.at(7002),
+                    new ClusterSnapshot.Report.Answered(view, answer.info(), answer.clusterInfo()));
+            return new ClusterSnapshot(snapshot.topology(), reports);
         }
     }
 }
