@@ -48,6 +48,7 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExamples:%n",
         footer = {
             "  bin/dev kubernetes --short --client-prefix 'ip netns exec machine-1'",
+            "  bin/dev kubernetes --steps all --helm=--set=cluster.durability=lossless    # no step may lose a write",
             "  bin/dev kubernetes --steps machine --client-prefix ... --machine-stop 'docker kill $MACHINE' \\",
             "      --machine-start 'docker start $MACHINE'"
         })

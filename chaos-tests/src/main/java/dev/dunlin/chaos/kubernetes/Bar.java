@@ -23,8 +23,8 @@ record Bar(long gapMs, long goalMs, long lossWindowMs) {
     }
 
     /// {@return the bar for a node that disappears without warning}
-    static Bar sudden(long nodeTimeoutMs) {
-        return new Bar(nodeTimeoutMs + 1000, 0, ASYNCHRONOUS_MS);
+    static Bar sudden(long nodeTimeoutMs, boolean lossless) {
+        return new Bar(nodeTimeoutMs + 1000, 0, lossless ? 0 : ASYNCHRONOUS_MS);
     }
 
     /// {@return the bar for pods whose data has no other copy: the time until they are back, and a little more}

@@ -47,12 +47,23 @@ final class NodeView implements AutoCloseable {
     Optional<String> ask(Release release, String... command) {
         List<Release.Pod> ready =
                 release.nodes().stream().filter(pod -> pod.ready() && !pod.leaving()).toList();
-        if (tls != null && !ready.isEmpty()) {
-            return tls.ask(ready.get(next++ % ready.size()).name(), command);
+        if (client != null || ready.isEmpty()) {
+            return invoke(command);
         }
-        if (client == null && !ready.isEmpty()) {
-            open(ready.get(next++ % ready.size()).name());
+        return ask(ready.get(next++ % ready.size()), command);
+    }
+
+    /// {@return the reply of this pod's node; empty when it does not answer}
+    Optional<String> ask(Release.Pod pod, String... command) {
+        if (tls != null) {
+            return tls.ask(pod.name(), command);
         }
+        close();
+        open(pod.name());
+        return invoke(command);
+    }
+
+    private Optional<String> invoke(String... command) {
         if (client != null && client.invoke(command) instanceof Outcome.Ok(var reply)) {
             return Optional.of(reply.asText());
         }

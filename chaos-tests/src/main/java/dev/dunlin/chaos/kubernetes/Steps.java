@@ -189,7 +189,7 @@ final class Steps {
                 trial.settings().kill());
         trial.awaitWriting();
         trial.settle();
-        return Bar.sudden(trial.nodeTimeoutMs());
+        return trial.sudden();
     }
 
     private static Bar loseMachine(Trial trial) {
@@ -207,7 +207,7 @@ final class Steps {
         trial.awaitWriting();
         trial.repair();
         trial.settle();
-        return Bar.sudden(trial.nodeTimeoutMs());
+        return trial.sudden();
     }
 
     private static Bar deleteShard(Trial trial) {

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.kubernetes;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.DurabilityStatus;
 import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.NodeLine;
 import dev.dunlin.chaos.cluster.Shell;
@@ -58,7 +61,10 @@ final class Trial implements AutoCloseable {
     private final Deque<Runnable> repairs = new ArrayDeque<>();
     private ClusterWish wish = new ClusterWish(3, 1);
     private String lastMissing = "";
-    private @Nullable Long nodeTimeoutMs;
+
+    /// The chart's values below `cluster`, as installed.
+    private JsonNode clusterValues = MissingNode.getInstance();
+
     private @Nullable Secrets secrets;
 
     /// Creates the namespace and prepares the clients.
@@ -134,14 +140,13 @@ final class Trial implements AutoCloseable {
         return Bar.planned(settings.plannedGapMs());
     }
 
-    /// {@return the nodes' timeout, which the chart decides}
-    long nodeTimeoutMs() {
-        Long known = nodeTimeoutMs;
-        if (known == null) {
-            known = namespace.values().path("cluster").path("nodeTimeoutMs").asLong();
-            nodeTimeoutMs = known;
-        }
-        return known;
+    /// {@return the bar for a node that disappears without warning}
+    Bar sudden() {
+        return Bar.sudden(clusterValues.path("nodeTimeoutMs").asLong(), isLossless());
+    }
+
+    private boolean isLossless() {
+        return clusterValues.path("durability").asText().equals("lossless");
     }
 
     /// Writes a line about what happens. It has the time of day, so that it can be compared with the nodes' logs.
@@ -180,6 +185,7 @@ final class Trial implements AutoCloseable {
         }
         tell("helm install");
         namespace.helm("install", settings.chart().toString(), options());
+        clusterValues = namespace.values().path("cluster");
         String made =
                 namespace.kubectl(
                         "get",
@@ -239,6 +245,9 @@ final class Trial implements AutoCloseable {
             } else {
                 missing.addAll(wish.missing(nodes));
             }
+            if (missing.isEmpty() && isLossless()) {
+                missing.addAll(notInSync(release));
+            }
             tellMissing(missing);
             long nowNs = System.nanoTime();
             List<NodeLine> now = comparable(nodes);
@@ -259,6 +268,17 @@ final class Trial implements AutoCloseable {
             }
             Cluster.pass(POLL);
         }
+    }
+
+    /// {@return the nodes that are not in the in-sync set of a running lossless shard, each with the reason}
+    private List<String> notInSync(Release release) {
+        List<String> missing = new ArrayList<>();
+        for (Release.Pod pod : release.nodes()) {
+            DurabilityStatus.parse(view.ask(pod, "CLUSTER", "DURABILITY", "STATUS").orElse(""))
+                    .problem(List.of())
+                    .ifPresent(problem -> missing.add(pod.name() + ": " + problem));
+        }
+        return missing;
     }
 
     /// Makes replies of different nodes comparable.

@@ -19,8 +19,15 @@ class BarTest {
 
     @Test
     void givenASuddenDeath_whenWritesAreLost_thenOnlyTheLastSecondIsExcused() {
-        assertThat(Bar.sudden(5_000).unexcused(List.of(OLD, FRESH), 10_000)).containsExactly(OLD);
-        assertThat(Bar.sudden(5_000).gapMs()).isEqualTo(6_000);
+        assertThat(Bar.sudden(5_000, false).unexcused(List.of(OLD, FRESH), 10_000))
+                .containsExactly(OLD);
+        assertThat(Bar.sudden(5_000, false).gapMs()).isEqualTo(6_000);
+    }
+
+    @Test
+    void givenLosslessMode_whenASuddenDeathLosesWrites_thenNothingExcusesThem() {
+        assertThat(Bar.sudden(5_000, true).unexcused(List.of(OLD, FRESH), 10_000))
+                .containsExactly(OLD, FRESH);
     }
 
     @Test
