@@ -75,7 +75,7 @@ build_if_stale() {
     trap 'kill "$teller" 2>/dev/null || :' EXIT
     trap 'exit 130' INT TERM
     if ! (cd "$root" && JAVA_HOME="$jdk" MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" \
-      mvn -q -B -Dmaven.test.skip=true -Dspotless.check.skip=true -Dstyle.color=never \
+      mvn -q -B -T2 -Dmaven.test.skip=true -Dspotless.check.skip=true -Dstyle.color=never \
       -pl "$modules" -am package >"$log" 2>&1); then
       tail -n 30 "$log" >&2
       echo "dunlin: the build failed; the whole log is in $log" >&2
