@@ -200,10 +200,15 @@ final class Admin {
     }
 
     /// Makes an empty node a replica of the shard's primary, which may change meanwhile.
+    ///
+    /// Another fault may promote the node before it was seen as a replica. It has joined then too.
     void join(ChaosNode node, int shard) {
         await(
                 node.name() + " does not become a replica in shard " + shard,
-                () -> primaryOf(shard).filter(primary -> follow(node, primary)).isPresent());
+                () ->
+                        primaryOf(shard)
+                                .filter(primary -> primary.equals(node) || follow(node, primary))
+                                .isPresent());
     }
 
     /// Makes every node forget an id, and waits for the nodes that do not answer.
