@@ -85,6 +85,7 @@ public final class ChaosRun implements Callable<Integer> {
     private static final List<Measure> SCENARIO_COLUMNS =
             List.of(
                     Measure.FAILOVER_MS,
+                    Measure.WRITE_GAP_MS,
                     Measure.ACK_WINDOW_MS,
                     Measure.LOST_WRITES,
                     Measure.ZOMBIE_ACKS,
@@ -263,7 +264,7 @@ public final class ChaosRun implements Callable<Integer> {
 
     private void requireStrictRunPossible() {
         String option = "--durability " + durabilityName;
-        if (!scenarios.isEmpty()) {
+        if (!scenarios.isEmpty() && durability() != Durability.LOSSLESS) {
             throw options.usage(option + " needs a mix; leave out --scenario");
         }
         if (KubernetesTarget.NAME.equals(target != null ? target : environment)) {
@@ -275,10 +276,15 @@ public final class ChaosRun implements Callable<Integer> {
         }
     }
 
+    private static Map<String, String> durableDirectives() {
+        Map<String, String> durable = new LinkedHashMap<>();
+        durable.put("appendonly", "yes");
+        durable.put("appendfsync", "always");
+        return durable;
+    }
+
     private Verdict runMix() throws IOException {
-        Map<String, String> all = new LinkedHashMap<>();
-        all.put("appendonly", "yes");
-        all.put("appendfsync", "always");
+        Map<String, String> all = durableDirectives();
         all.put(
                 "cluster-replica-validity-factor",
                 Long.toString(Math.max(10, DEFAULT_DATA_AGE_MS / nodeTimeoutMs)));
@@ -303,10 +309,14 @@ public final class ChaosRun implements Callable<Integer> {
 
     private Verdict runScenarios() throws IOException {
         List<Scenario> wanted = wantedScenarios();
+        boolean strict = durability().isStrict();
         List<ServerUnderTest> servers =
-                withControls(options.servers(target == null ? "redis" : "dunlin"));
+                withControls(options.servers(target == null && !strict ? "redis" : "dunlin"));
         String where = targetName();
-        var settings = new ClusterSettings(3, replicas, nodeTimeoutMs, directives);
+        Map<String, String> all = strict ? durableDirectives() : new LinkedHashMap<>();
+        all.putAll(directives);
+        var settings =
+                new ClusterSettings(3, replicas, nodeTimeoutMs, all).withDurability(durability());
         var report = new Report(options.out(), out, seed, SCENARIO_COLUMNS);
         report.start(servers, where, settings);
         boolean complete = true;
@@ -337,7 +347,8 @@ public final class ChaosRun implements Callable<Integer> {
                                                 ScenarioRun.of(scenario),
                                                 server,
                                                 where,
-                                                settings,
+                                                settings.withDurability(
+                                                        durability().on(server.kind())),
                                                 runSeed,
                                                 report.nextDir(server, scenario.name()),
                                                 replay),

@@ -17,7 +17,7 @@ class DurabilityOptionTest {
     @ParameterizedTest
     @CsvSource({
         "none, --repeat=1, unknown durability",
-        "lossless, --scenario=kill-primary, leave out --scenario",
+        "async-strict, --scenario=kill-primary, leave out --scenario",
         "lossless, --target=kubernetes, needs the target",
         "async-wait, --directive=appendfsync=no, appendfsync=always"
     })

@@ -28,6 +28,8 @@ public enum Measure {
     ZOMBIE_ACKS("zombie acknowledgements", "late acks", "writes"),
     /// Reads that returned less than was acknowledged before they began.
     STALE_READS("stale reads", "stale", "reads"),
+    /// Longest time without an acknowledged write on the shard that was hit.
+    WRITE_GAP_MS("longest gap between writes", "gap", "ms"),
     /// Longest time without an acknowledged write on a shard that was not hit.
     OTHER_SHARDS_GAP_MS("longest gap on other shards", "gap elsewhere", "ms"),
     /// Heal (or the end of the fault) to a settled cluster.

@@ -65,7 +65,11 @@ public record Failover(
         measures.put(Measure.ZOMBIE_ACKS, (double) zombieAcks.size());
         measures.put(Measure.STALE_READS, (double) stale.size());
         measures.put(
-                Measure.OTHER_SHARDS_GAP_MS, Gaps.longestMs(history, tag, window.startNs(), endNs));
+                Measure.OTHER_SHARDS_GAP_MS,
+                Gaps.longestMs(history, other -> !other.equals(tag), window.startNs(), endNs));
+        measures.put(
+                Measure.WRITE_GAP_MS,
+                Gaps.longestMs(history, tag::equals, window.startNs(), endNs));
         return new Failover(evidence, window, stale, zombieAcks, ackedAfterFault);
     }
 

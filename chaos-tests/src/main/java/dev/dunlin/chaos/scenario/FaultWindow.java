@@ -3,7 +3,7 @@ package dev.dunlin.chaos.scenario;
 
 /// When the one fault of a run happened, and to which node. Times are in nanoseconds of the history.
 ///
-/// @param deposed the primary that was hit
+/// @param deposed the node that was hit
 /// @param startNs when the fault was requested
 /// @param doneNs when the fault was in place
 /// @param promotedNs when another node of the shard first acknowledged a write; [#NEVER] if none did

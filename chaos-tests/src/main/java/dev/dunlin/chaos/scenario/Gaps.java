@@ -5,19 +5,21 @@ import dev.dunlin.chaos.history.History;
 import dev.dunlin.chaos.history.Operation;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 
-/// How long shards that were not hit went without an acknowledged write.
+/// How long shards went without an acknowledged write.
 final class Gaps {
     private Gaps() {}
 
-    static double longestMs(History history, String hitTag, long fromNs, long toNs) {
+    /// @param tags selects the shards by their hash tags
+    static double longestMs(History history, Predicate<String> tags, long fromNs, long toNs) {
         Map<String, Long> lastNs = new HashMap<>();
         long longestNs = 0;
         for (Operation operation : history.operations()) {
             String tag = operation.key().substring(0, operation.key().indexOf('}') + 1);
             if (!operation.write()
                     || !operation.ok()
-                    || tag.equals(hitTag)
+                    || !tags.test(tag)
                     || operation.completeNs() > toNs) {
                 continue;
             }

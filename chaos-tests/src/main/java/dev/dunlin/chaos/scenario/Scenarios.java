@@ -10,6 +10,7 @@ public final class Scenarios {
     public static final List<Scenario> ALL =
             List.of(
                     new KillPrimary(),
+                    new KillReplica(),
                     new ZombiePrimary(),
                     new IsolatePrimaryWithClient(IsolatePrimaryWithClient.Direction.BOTH),
                     new IsolatePrimaryWithClient(IsolatePrimaryWithClient.Direction.MUTE),

@@ -66,7 +66,7 @@ final class TimingClaims {
     }
 
     /// {@return a claim about time. On an overloaded machine it becomes a guard, so that a failure is not blamed on the server}
-    private static Claim timely(Failover failover, String promise, boolean held, String finding) {
+    static Claim timely(Failover failover, String promise, boolean held, String finding) {
         boolean machine =
                 failover.measure(Measure.LOAD) >= LOAD_BLAMED
                         || failover.measure(Measure.STALL_MS)

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.chaos.scenario;
+
+import dev.dunlin.chaos.cluster.Capability;
+import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.nemesis.Fault;
+import dev.dunlin.chaos.nemesis.Nemesis;
+import dev.dunlin.chaos.nemesis.ProcessFaults;
+import dev.dunlin.chaos.run.Claim;
+import dev.dunlin.chaos.run.Measure;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/// kill -9 of a replica under load: how long its primary acknowledges no write.
+final class KillReplica implements Scenario {
+    @Override
+    public String name() {
+        return "kill-replica";
+    }
+
+    @Override
+    public String story() {
+        return "A replica's process is killed under load and stays dead; its primary has to go on without it.";
+    }
+
+    @Override
+    public String nemesis() {
+        return "kill";
+    }
+
+    @Override
+    public Set<Capability> requires() {
+        return EnumSet.of(Capability.KILL);
+    }
+
+    @Override
+    public boolean expectsPromotion() {
+        return false;
+    }
+
+    @Override
+    public FaultWindow play(Stage stage) {
+        stage.startFollowingWriters(2, 200);
+        stage.startOtherShards();
+        stage.warmUp();
+        ChaosNode replica = stage.cluster().shard(Stage.SHARD).getLast();
+        Fault fault = ProcessFaults.kill(stage.cluster(), replica);
+        Nemesis.Completion kill = stage.nemesis().inject(fault);
+        stage.nemesis().abandon(fault);
+        Cluster.pass(stage.nodeTimeouts(2));
+        return new FaultWindow(
+                replica.name(),
+                kill.startNs(),
+                kill.doneNs(),
+                FaultWindow.NEVER,
+                FaultWindow.NEVER);
+    }
+
+    @Override
+    public List<Claim> judge(Failover failover) {
+        return List.of(
+                TimingClaims.timely(
+                        failover,
+                        "the primary pauses for less than a node timeout",
+                        failover.measure(Measure.WRITE_GAP_MS) < failover.nodeTimeoutMs(),
+                        "%.0f ms".formatted(failover.measure(Measure.WRITE_GAP_MS))));
+    }
+}
