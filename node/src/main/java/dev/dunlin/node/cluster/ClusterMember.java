@@ -89,6 +89,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     // Owned by the node's loop.
     private RoutingTable routing;
     private ClusterView view;
+    private boolean holdsView;
     private final LeavingSlots leaving = new LeavingSlots();
     private SlotRouter.Options options = new SlotRouter.Options(EndpointType.IP, false, true);
 
@@ -152,16 +153,32 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
                 millisSinceLastTurn);
     }
 
-    /// {@return the cluster as this node sees it now}
-    @SuppressWarnings("ReferenceEquality") // A view is immutable, and each change is a new one.
+    /// {@return the cluster as this node sees it now, or as it saw it at [#holdView]}
     public ClusterView view() {
+        if (!holdsView) {
+            refreshView();
+        }
+        return view;
+    }
+
+    /// Keeps the current view until [#releaseView], whatever the bus learns meanwhile.
+    public void holdView() {
+        refreshView();
+        holdsView = true;
+    }
+
+    public void releaseView() {
+        holdsView = false;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // A view is immutable, and each change is a new one.
+    private void refreshView() {
         ClusterView latest = bus.view();
         if (latest != view) {
             view = latest;
             routing = RoutingTable.of(latest, routing);
             leaving.viewChanged(latest);
         }
-        return view;
     }
 
     /// Same as [ClusterView#isPrimary], but without a search.
@@ -177,6 +194,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     /// Carries out a CLUSTER command; its result is visible in [#view] at once.
     public CommandResult execute(ClusterCommand command) {
         CommandResult result = bus.execute(command);
+        refreshView();
         if (!(result instanceof CommandResult.Ok)) {
             return result;
         }

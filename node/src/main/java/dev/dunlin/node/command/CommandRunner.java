@@ -135,7 +135,13 @@ public final class CommandRunner {
             Client client, @Nullable Command row, Args args, long unixMs, ReplyWriter reply) {
         boolean silent = client.wantsNoReply();
         wantedReplies = reply.mark();
-        boolean done = check(client, row, args, unixMs, reply);
+        boolean done;
+        guards.holdState();
+        try {
+            done = check(client, row, args, unixMs, reply);
+        } finally {
+            guards.releaseState();
+        }
         if (silent && client.wantsNoReply()) {
             reply.rewind(wantedReplies);
         }

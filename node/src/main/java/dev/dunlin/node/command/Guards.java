@@ -9,6 +9,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: called on the node's loop, once per command.
 public interface Guards {
+    /// Until [#releaseState], all checks see the cluster as it is now. The cluster bus has a thread of its own, so its state could
+    /// otherwise change between two checks of a command, or between two writes of a script.
+    void holdState();
+
+    void releaseState();
+
     /// {@return whether the command must wait; then it is retried later, and nothing else is
     /// checked yet}
     boolean mustWait(CommandContext ctx, Client client, Command command, Args args);

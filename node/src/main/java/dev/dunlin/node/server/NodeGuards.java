@@ -136,6 +136,20 @@ final class NodeGuards implements Guards, PrimaryLease {
     }
 
     @Override
+    public void holdState() {
+        if (member != null) {
+            member.holdView();
+        }
+    }
+
+    @Override
+    public void releaseState() {
+        if (member != null) {
+            member.releaseView();
+        }
+    }
+
+    @Override
     public boolean mustWait(CommandContext ctx, Client client, Command command, Args args) {
         if (client.fromPrimary() || client.replica()) {
             return false;

@@ -63,6 +63,8 @@ final class WiredServices implements NodeServices {
 
     @Override
     public void serveOthers() {
+        // As in Redis, a script that is over the busy threshold sees changes of the cluster.
+        parts.guards.releaseState();
         parts.busyClients.serve();
     }
 

@@ -105,6 +105,12 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     /// Lets every command run.
     private static final class OpenGuards implements Guards {
         @Override
+        public void holdState() {}
+
+        @Override
+        public void releaseState() {}
+
+        @Override
         public @Nullable RespError refusalInScript(
                 CommandContext ctx, Client client, Command command, Args args, boolean hasWritten) {
             return null;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -168,6 +170,31 @@ class ClusterTest {
             }
             assertThat(c.call("GET", FIRST_SHARD_KEY))
                     .isEqualTo("-CLUSTERDOWN The cluster is down");
+        }
+    }
+
+    @Test
+    void givenRunningScripts_whenTheClusterGoesDown_thenNoneStopsHalfway() throws Exception {
+        String slowTransfer =
+                """
+                redis.call('INCR', KEYS[1])
+                for i = 1, 20000 do redis.call('GET', KEYS[1]) end
+                return redis.call('INCR', KEYS[2])
+                """;
+        Node healthy = nodes.getFirst();
+        TestNodes.ask(healthy, "CONFIG", "SET", "cluster-allow-reads-when-down", "yes");
+        nodes.get(5).close();
+        try (var c = new RawConnection(healthy.port())) {
+            var otherShardFails = CompletableFuture.runAsync(nodes.get(2)::close);
+            long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+            String reply;
+            do {
+                reply = c.call("EVAL", slowTransfer, "2", "{bar}debits", "{bar}credits");
+            } while (reply.startsWith(":") && System.nanoTime() - deadlineNs < 0);
+            otherShardFails.get();
+
+            assertThat(c.call("GET", "{bar}credits")).isEqualTo(c.call("GET", "{bar}debits"));
+            assertThat(reply).contains("cluster is down");
         }
     }
 
