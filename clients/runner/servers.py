@@ -82,22 +82,19 @@ class OneNode:
 class Cluster:
     def __init__(self, port):
         self.port = port
-        self.control_port = port - 1
         self.folder = TARGET / "cluster"
 
     def __enter__(self):
-        # One that an interrupted run has left.
-        if self.folder.exists():
-            self.control("down", "--wipe", "--yes")
-        try:
-            self.control("up", "--port-base", str(self.port), "--control-port", str(self.control_port))
-        except RuntimeError as e:
-            self.__exit__()
-            raise SystemExit(f"bin/dev clients: {e}") from e
+        self.scratch("up", self.folder, str(self.port))
         return self
 
     def __exit__(self, *_):
-        self.control("down", "--wipe", "--yes")
+        self.scratch("down", self.folder)
+
+    def scratch(self, *arguments):
+        done = subprocess.run([ROOT / "bin/lib/scratch-cluster", *arguments], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        if done.returncode:
+            raise SystemExit(f"bin/dev clients: {done.stdout}")
 
     def control(self, *arguments):
         done = subprocess.run([ROOT / "clusterctl", *arguments, "--dir", self.folder], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
