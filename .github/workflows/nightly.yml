@@ -93,3 +93,15 @@ jobs:
         uses: ./.github/actions/upload-reports
         with:
           name: planted-bugs
+
+  examples:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchain
+      - run: sudo apt-get update && sudo apt-get install -y postgresql
+      - run: bin/dev recipes
+      - run: bin/dev payments
