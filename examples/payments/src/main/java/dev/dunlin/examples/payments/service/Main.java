@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.dunlin.examples.payments.Example;
 import dev.dunlin.examples.payments.events.OutboxRelay;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executors;
 import org.slf4j.Logger;
@@ -35,7 +36,9 @@ public final class Main {
 
         var server =
                 HttpServer.create(
-                        new InetSocketAddress(Example.HOST, Example.HTTP_PORT), CONNECTIONS_MAX);
+                        new InetSocketAddress(
+                                InetAddress.ofLiteral(Example.HOST), Example.HTTP_PORT),
+                        CONNECTIONS_MAX);
         server.createContext("/", api);
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
         server.start();
