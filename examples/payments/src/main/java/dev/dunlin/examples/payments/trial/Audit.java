@@ -19,7 +19,7 @@ import java.util.UUID;
 
 /// Compares what the clients were told with the ledger, and the ledger with the events in Kafka.
 final class Audit {
-    private static final Duration OUTBOX_WAIT = Duration.ofSeconds(180);
+    private static final Duration OUTBOX_WAIT = Duration.ofMinutes(3);
     private static final Duration POLL = Duration.ofMillis(200);
 
     private final Map<Long, Long> balances = new HashMap<>();

@@ -29,7 +29,7 @@ final class Load {
     private static final int REPEATED = 50;
 
     private static final int CENTS_MAX = 10_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration FIRST_RETRY = Duration.ofMillis(100);
     private static final Duration RETRY_MAX = Duration.ofSeconds(1);
 

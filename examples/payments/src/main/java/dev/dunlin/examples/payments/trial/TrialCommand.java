@@ -51,7 +51,7 @@ public final class TrialCommand implements Callable<Integer> {
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help.")
-    private boolean help;
+    boolean help;
 
     public static void main(String[] args) {
         System.exit(
