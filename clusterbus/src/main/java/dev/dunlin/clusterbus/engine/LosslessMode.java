@@ -60,7 +60,9 @@ final class LosslessMode {
         views.refresh();
     }
 
-    /// A primary without a term follows the primary of the record. While the mode is being switched, it finishes the switch.
+    /// A node without a term follows the primary of the record. While the mode is being switched, a primary finishes the switch.
+    ///
+    /// A replica needs this too: it may hear the claims of a new node before it learns that this node is of its shard.
     private void followRecord() {
         ShardRecord record = core.records.mine();
         Node myself = core.myself();
@@ -68,7 +70,7 @@ final class LosslessMode {
             terms.withdraw(Terms.Purpose.RESUMPTION);
             terms.withdraw(Terms.Purpose.SWITCH);
         }
-        if (record == null || myself.isReplica() || terms.held() != null) {
+        if (record == null || (myself.isReplica() && !record.lossless()) || terms.held() != null) {
             return;
         }
         Node named = core.table.find(record.primary());
@@ -76,7 +78,7 @@ final class LosslessMode {
                 && named.isPrimary()
                 && !named.isFailed()
                 && named.recoveringSinceMs == 0
-                && named.configEpoch > myself.configEpoch
+                && named.configEpoch > myself.head().configEpoch
                 && named.shardId.equals(myself.shardId)) {
             roles.replicate(named, false);
         } else if (!record.lossless() && !core.recovering) {

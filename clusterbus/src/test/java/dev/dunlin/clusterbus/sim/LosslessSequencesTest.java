@@ -90,6 +90,33 @@ class LosslessSequencesTest {
     }
 
     @Test
+    void givenAReplicaThatWasDown_whenANodeItNeverKnewHasTakenOver_thenItFollowsThatNode() {
+        Seeds.forEachSeed(
+                SEEDS,
+                seed -> {
+                    var cluster = start(seed);
+                    SimNode primary = cluster.node(0);
+                    SimNode away = cluster.node(3);
+                    cluster.kill(away);
+                    SimNode added = cluster.addUnknownNode();
+                    added.host.files = SimHost.Files.AOF;
+                    added.command(
+                            new ClusterCommand.Meet(
+                                    primary.ip, SimCluster.PORT, SimCluster.BUS_PORT));
+                    cluster.runFor(3_000);
+                    added.command(new ClusterCommand.Replicate(primary.id().value(), true));
+                    cluster.runFor(3_000);
+                    cluster.kill(primary);
+                    cluster.runUntil(added::serves, 30, SECONDS);
+
+                    cluster.restart(away);
+
+                    cluster.runUntil(
+                            () -> added.id().equals(away.view().me().primary()), 30, SECONDS);
+                });
+    }
+
+    @Test
     void givenACandidate_whenItFreezesAtAnyStepOfItsElection_thenLaterWritesAreKept() {
         Seeds.forEachSeed(
                 Repetition.of(8, 80),
