@@ -113,6 +113,7 @@ public final class Admission implements AutoCloseable {
 
     @Override
     public void close() {
+        connection.close();
         client.shutdown();
     }
 }
