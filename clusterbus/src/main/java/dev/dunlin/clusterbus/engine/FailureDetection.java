@@ -343,12 +343,13 @@ final class FailureDetection {
 
     /// A failed primary with slots is about to be replaced, so it stays failed. If no replica has
     /// taken over within two node timeouts, none will. One that has declared itself failed stays so
-    /// until its recovery ends.
+    /// until its recovery ends, or until it stops repeating that. In lossless mode it needs a lease to end its recovery.
     private boolean mayRecover(Node node) {
         if (node.isReplica() || node.slotCount() == 0) {
             return true;
         }
         boolean stepsDown = node.leaseReleased && node.recoveringSinceMs != 0;
-        return !stepsDown && core.nowMs - node.failedAtMs > 2 * core.config.nodeTimeoutMs();
+        long sinceMs = stepsDown ? node.declaredFailedMs : node.failedAtMs;
+        return core.nowMs - sinceMs > 2 * core.config.nodeTimeoutMs();
     }
 }

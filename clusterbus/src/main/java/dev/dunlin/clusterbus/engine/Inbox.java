@@ -248,6 +248,7 @@ final class Inbox {
         if (node == sender) {
             // A restarted primary steps down; see Recovery.
             node.leaseReleased = true;
+            node.declaredFailedMs = core.nowMs;
             node.nominatedUs = message.header().messageFlags().isForceAck();
         }
         failures.failReceived(node, sender);

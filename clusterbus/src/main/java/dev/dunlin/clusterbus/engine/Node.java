@@ -89,6 +89,9 @@ final class Node implements Comparable<Node> {
     /// Whether it has declared itself failed since we last confirmed its lease.
     boolean leaseReleased;
 
+    /// When it last declared itself failed.
+    long declaredFailedMs;
+
     /// Whether it is our primary and has named us as the replica with the newest data.
     boolean nominatedUs;
 

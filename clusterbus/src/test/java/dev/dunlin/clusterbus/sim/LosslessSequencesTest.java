@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.sim;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -114,6 +115,45 @@ class LosslessSequencesTest {
                     cluster.runUntil(
                             () -> added.id().equals(away.view().me().primary()), 30, SECONDS);
                 });
+    }
+
+    @Test
+    void givenAPrimaryThatStepsDownAfterAPowerCut_whenItsReplicaDies_thenItServesAgain() {
+        Seeds.forEachSeed(
+                SEEDS,
+                seed -> {
+                    var cluster = start(seed);
+                    SimNode primary = cluster.node(0);
+                    SimNode replica = cluster.node(3);
+                    cutPowerWhileReplicaIsAhead(cluster, primary, replica);
+                    cluster.runUntil(() -> isFailed(cluster.node(1), primary), 5, SECONDS);
+
+                    cluster.kill(replica);
+
+                    cluster.runUntil(primary::serves, 30, SECONDS);
+                    write(cluster);
+                });
+    }
+
+    private static void cutPowerWhileReplicaIsAhead(
+            SimCluster cluster, SimNode primary, SimNode replica) {
+        for (int attempt = 0; attempt < 200; attempt++) {
+            cluster.runFor(attempt);
+            cluster.powerOff(primary);
+            cluster.powerOff(replica);
+            cluster.restart(primary);
+            cluster.restart(replica);
+            if (replica.host.data.offset() > primary.host.data.offset()) {
+                return;
+            }
+            write(cluster);
+            cluster.runFor(1_000);
+        }
+        throw cluster.failure("the replica was never ahead");
+    }
+
+    private static boolean isFailed(SimNode observer, SimNode node) {
+        return requireNonNull(observer.view().node(node.id())).flags().isFailed();
     }
 
     @Test
