@@ -87,7 +87,11 @@ class ScriptTest {
             TestNodes.await("it answers", 60, node::answers);
             try (var script = new RawConnection(node.port());
                     var other = new RawConnection(node.port())) {
-                script.send("EVAL \"redis.call('set', 'a', 1) " + ENDLESS + "\" 0\r\n");
+                String write =
+                        "redis.call('set', 'a', 1) redis.log(redis.LOG_WARNING, 'a is set') ";
+                script.send("EVAL \"" + write + ENDLESS + "\" 0\r\n");
+                // A slow machine can pass the threshold before the write.
+                TestNodes.await("it has written", 20, () -> node.log().contains("a is set"));
                 TestNodes.await("it is busy", 20, () -> node.ask("PING").startsWith("-BUSY"));
 
                 assertThat(other.call("SCRIPT", "KILL")).startsWith("-UNKILLABLE");
