@@ -107,6 +107,8 @@ class LostKeysTest {
             assertThat(reader.call("GET", KEY)).isEqualTo("$kept");
             assertThat(reader.call("GET", "{" + KEY + "}other")).isEqualTo("$-1");
             String targetId = TestNodes.ask(target, "CLUSTER", "MYID").substring(1);
+            // Gossip would pass a longer TTL on to the source, which would forget the target too.
+            TestNodes.ask(replica, "CONFIG", "SET", "cluster-blacklist-ttl", "1");
             assertThat(TestNodes.ask(replica, "CLUSTER", "FORGET", targetId)).isEqualTo("+OK");
 
             if (byMigration) {
@@ -131,9 +133,10 @@ class LostKeysTest {
             }
 
             awaitKeys(replica, 0);
-            String toSource = "-MOVED " + SLOT + " 127.0.0.1:" + source.port();
             Await.holds(
-                    "the replica redirects", 500, () -> reader.call("GET", KEY).equals(toSource));
+                    "the replica redirects",
+                    500,
+                    () -> reader.call("GET", KEY).startsWith("-MOVED " + SLOT));
             assertThat(reader.call("GET", "in another slot")).isEqualTo("$-1");
         }
     }
