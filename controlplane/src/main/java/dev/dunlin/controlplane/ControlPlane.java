@@ -7,6 +7,7 @@ import dev.dunlin.controlplane.grpc.CheckService;
 import dev.dunlin.controlplane.grpc.ClusterService;
 import dev.dunlin.controlplane.grpc.DurabilityService;
 import dev.dunlin.controlplane.grpc.FailoverService;
+import dev.dunlin.controlplane.grpc.NodeCalls;
 import dev.dunlin.controlplane.grpc.NodeService;
 import dev.dunlin.controlplane.grpc.PendingConnections;
 import dev.dunlin.controlplane.grpc.PlanService;
@@ -15,6 +16,7 @@ import dev.dunlin.controlplane.nodeclient.ClusterReader;
 import dev.dunlin.controlplane.nodeclient.Credentials;
 import dev.dunlin.controlplane.nodeclient.LettuceNodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
+import dev.dunlin.controlplane.nodeclient.Round;
 import dev.dunlin.controlplane.observe.ClusterMetrics;
 import dev.dunlin.controlplane.observe.ClusterPoller;
 import dev.dunlin.controlplane.observe.Gauges;
@@ -125,7 +127,11 @@ public final class ControlPlane implements AutoCloseable {
                                 changes,
                                 runner,
                                 () -> reconciler.map(Reconciler::status).orElse("")),
-                        new NodeService(changes),
+                        new NodeService(
+                                changes,
+                                new NodeCalls(
+                                        client,
+                                        new Round(Executors::newVirtualThreadPerTaskExecutor))),
                         new PlanService(changes),
                         new WorkflowService(changes, runner, access),
                         new FailoverService(changes),

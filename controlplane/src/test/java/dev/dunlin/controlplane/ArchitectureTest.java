@@ -28,16 +28,18 @@ class ArchitectureTest {
     static final ArchRule THE_PLANNER_IS_PURE =
             classes()
                     .that()
-                    .resideInAnyPackage("..planner..", "..topology..")
+                    .resideInAnyPackage("..planner..", "..topology..", "..configuration..")
                     .should()
                     .onlyDependOnClassesThat()
                     .resideInAnyPackage(
                             "dev.dunlin.clusterbus.model..",
+                            "dev.dunlin.controlplane.configuration..",
                             "dev.dunlin.controlplane.planner..",
                             "dev.dunlin.controlplane.topology..",
                             "java.lang..",
                             "java.util",
                             "java.util.function..",
+                            "java.util.regex..",
                             "java.util.stream..",
                             "java.nio.charset..",
                             "java.security..",

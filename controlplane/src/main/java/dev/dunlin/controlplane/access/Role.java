@@ -13,7 +13,7 @@ public enum Role {
     VIEWER,
     /// May migrate slots and fail over.
     OPERATOR,
-    /// May create the cluster, add and remove nodes, change the durability, and accept a loss.
+    /// May create the cluster, add and remove nodes, change the durability, accept a loss, and send any command to the nodes.
     ADMIN;
 
     /// {@return the role that is written as `word`}

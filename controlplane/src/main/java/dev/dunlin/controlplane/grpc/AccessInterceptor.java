@@ -94,6 +94,11 @@ public final class AccessInterceptor implements ServerInterceptor {
         require(CALL_INFO.get(), NeededRoles.toSteer(kind));
     }
 
+    /// {@return the call that this thread serves}
+    static CallInfo currentCall() {
+        return CALL_INFO.get();
+    }
+
     private static @Nullable String token(Metadata headers) {
         String value = headers.get(AUTHORIZATION);
         return value != null && value.regionMatches(true, 0, BEARER, 0, BEARER.length())

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import dev.dunlin.controlplane.health.ConfigurationChecks;
 import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.v1.CheckServiceGrpc;
@@ -31,6 +32,8 @@ public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
                                     .setChecksRun(HealthChecks.count(snapshot));
                     DurabilityMapper.of(snapshot).ifPresent(response::setDurability);
                     HealthChecks.run(snapshot, !runner.running().isEmpty())
+                            .forEach(finding -> response.addFindings(ProtoMapper.finding(finding)));
+                    ConfigurationChecks.run(snapshot.topology(), changes.configurations(snapshot))
                             .forEach(finding -> response.addFindings(ProtoMapper.finding(finding)));
                     return response.build();
                 });

@@ -19,6 +19,7 @@ final class NeededRoles {
                     V1 + "CheckService/Run",
                     V1 + "ClusterService/GetStatus",
                     V1 + "ClusterService/WatchStatus",
+                    V1 + "NodeService/GetKeyLocation",
                     V1 + "NodeService/List",
                     V1 + "PlanService/Get",
                     V1 + "WorkflowService/Get",
@@ -35,7 +36,10 @@ final class NeededRoles {
             // Even a dry run sends the nodes' password to an address that the caller has chosen.
             case V1 + "ClusterService/Create", V1 + "NodeService/Add", V1 + "NodeService/Remove" ->
                     Role.ADMIN;
-            case V1 + "DurabilityService/Set", V1 + "DurabilityService/AcceptLoss" -> Role.ADMIN;
+            case V1 + "NodeService/Call",
+                    V1 + "DurabilityService/Set",
+                    V1 + "DurabilityService/AcceptLoss" ->
+                    Role.ADMIN;
             default -> throw new IllegalStateException(fullMethodName + " has no role");
         };
     }

@@ -1,21 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.v1.AddNodeRequest;
+import dev.dunlin.controlplane.v1.CallRequest;
+import dev.dunlin.controlplane.v1.CallResponse;
 import dev.dunlin.controlplane.v1.ChangeResponse;
+import dev.dunlin.controlplane.v1.GetKeyLocationRequest;
+import dev.dunlin.controlplane.v1.KeyLocation;
 import dev.dunlin.controlplane.v1.ListNodesRequest;
 import dev.dunlin.controlplane.v1.ListNodesResponse;
 import dev.dunlin.controlplane.v1.NodeServiceGrpc;
 import dev.dunlin.controlplane.v1.RemoveNodeRequest;
 import dev.dunlin.controlplane.workflow.Changes;
+import dev.dunlin.controlplane.workflow.Refused;
 import io.grpc.stub.StreamObserver;
 
 /// `NodeService` of the API.
 public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
     private final Changes changes;
+    private final NodeCalls calls;
 
-    public NodeService(Changes changes) {
+    public NodeService(Changes changes, NodeCalls calls) {
         this.changes = changes;
+        this.calls = calls;
     }
 
     @Override
@@ -32,7 +41,8 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
                                             address,
                                             request.getReplica(),
                                             request.getPrimary(),
-                                            request.getRebalance()));
+                                            request.getRebalance(),
+                                            !request.getSkipCopy()));
                 });
     }
 
@@ -55,5 +65,43 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
                         ListNodesResponse.newBuilder()
                                 .addAllNodes(ProtoMapper.nodes(changes.snapshot()))
                                 .build());
+    }
+
+    @Override
+    public void call(CallRequest request, StreamObserver<CallResponse> observer) {
+        Replies.unary(
+                observer,
+                () -> {
+                    if (request.getWordsCount() == 0
+                            || !request.getWords(0).toStringUtf8().matches("[\\w.-]{1,64}")) {
+                        throw new Refused(
+                                Refused.Code.INVALID,
+                                "the first word must be the name of a command; give each argument as a word of its own",
+                                "clusterctl call --help");
+                    }
+                    return calls.run(changes.snapshot().topology(), request);
+                });
+    }
+
+    @Override
+    public void getKeyLocation(
+            GetKeyLocationRequest request, StreamObserver<KeyLocation> observer) {
+        Replies.unary(
+                observer,
+                () -> {
+                    int slot = Slot.ofKey(request.getKey().toByteArray());
+                    ClusterSnapshot snapshot = changes.snapshot();
+                    var location = KeyLocation.newBuilder().setSlot(slot);
+                    snapshot.topology()
+                            .ownerOf(slot)
+                            .map(owner -> owner.id().value())
+                            .ifPresent(owner ->
+                                    ProtoMapper.nodes(snapshot).stream()
+                                            .filter(node ->
+                                                    node.getId().equals(owner)
+                                                            || node.getPrimaryId().equals(owner))
+                                            .forEach(location::addNodes));
+                    return location.build();
+                });
     }
 }

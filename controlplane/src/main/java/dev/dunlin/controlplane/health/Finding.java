@@ -35,6 +35,8 @@ public record Finding(
         SHARD_STOPPED,
         IN_SYNC_SET_INCOMPLETE,
         MIXED_DURABILITY,
-        MIXED_STRENGTHS
+        MIXED_STRENGTHS,
+        CONFIGURATION_DRIFT,
+        CONFIGURATION_UNKNOWN
     }
 }

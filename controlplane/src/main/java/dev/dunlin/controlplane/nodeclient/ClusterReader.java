@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.nodeclient;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
 import dev.dunlin.controlplane.topology.ClusterNode;
@@ -16,6 +17,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
@@ -64,6 +66,23 @@ public final class ClusterReader {
             throw new IllegalArgumentException("no node to ask");
         }
         throw last;
+    }
+
+    /// {@return the configuration of each node that answers}
+    public Map<HostPort, NodeConfiguration> configurations(Collection<HostPort> nodes) {
+        var answered = new TreeMap<HostPort, NodeConfiguration>();
+        round.ask(nodes, this::configuration)
+                .forEach((node, answer) -> answer.ifPresent(found -> answered.put(node, found)));
+        return answered;
+    }
+
+    private Optional<NodeConfiguration> configuration(HostPort node) {
+        try {
+            return Optional.of(client.configuration(node));
+        } catch (NodeException _) {
+            // The checks on a snapshot report nodes that do not answer.
+            return Optional.empty();
+        }
     }
 
     private ClusterSnapshot readFrom(List<ClusterNode> first, HostPort seed) {

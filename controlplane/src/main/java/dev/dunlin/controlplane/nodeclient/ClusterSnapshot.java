@@ -9,9 +9,11 @@ import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.topology.Topology;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +78,15 @@ public record ClusterSnapshot(Topology topology, Map<HostPort, Report> reports) 
         return Optional.ofNullable(node.address())
                 .flatMap(this::answered)
                 .filter(answer -> answer.isOf(node.id()));
+    }
+
+    /// {@return the addresses of the members that match and have answered}
+    public List<HostPort> answering(Predicate<ClusterNode> wanted) {
+        return topology.nodes().stream()
+                .filter(node -> wanted.test(node) && answerOf(node).isPresent())
+                .map(node -> Objects.requireNonNull(node.address()))
+                .sorted()
+                .toList();
     }
 
     /// {@return the slots whose owner answers and says that it serves them}

@@ -8,6 +8,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.configuration.Item;
+import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.NodeClient.MigrationStatus;
 import dev.dunlin.controlplane.nodeclient.NodeClient.SlotState;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
@@ -24,6 +26,7 @@ import io.lettuce.core.output.StatusOutput;
 import io.lettuce.core.output.ValueListOutput;
 import io.lettuce.core.protocol.CommandArgs;
 import io.lettuce.core.protocol.CommandType;
+import io.lettuce.core.protocol.ProtocolKeyword;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -43,6 +46,9 @@ public final class LettuceNodeClient implements NodeClient {
 
     /// How many commands are in flight when each slot needs one of its own.
     private static final int PIPELINE_COMMANDS_MAX = 1_000;
+
+    /// How long an operator's command may take. clusterctl waits 30 s for all replies.
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
 
     private final NodeConnections connections;
     private final MigrateArguments targets;
@@ -392,6 +398,46 @@ public final class LettuceNodeClient implements NodeClient {
                 CommandType.CONFIG,
                 new StatusOutput<>(CODEC),
                 args().add("SET").add(name).add(value));
+    }
+
+    @Override
+    public NodeConfiguration configuration(HostPort node) throws NodeException {
+        return new ConfigurationCommands(connections).read(node);
+    }
+
+    @Override
+    public void configure(HostPort node, Item item, String value) throws NodeException {
+        new ConfigurationCommands(connections).write(node, item, value);
+    }
+
+    @Override
+    public Reply call(HostPort node, List<byte[]> words) throws NodeException {
+        var args = args();
+        words.subList(1, words.size()).forEach(args::add);
+        try (var connection = connections.open(node)) {
+            var future =
+                    connections.send(
+                            node,
+                            connection,
+                            new AnyCommand(words.getFirst()),
+                            new ReplyOutput(),
+                            args);
+            return connections.await(node, connection, future, CALL_TIMEOUT);
+        }
+    }
+
+    /// A command that Lettuce need not know.
+    private static final class AnyCommand implements ProtocolKeyword {
+        private final byte[] name;
+
+        AnyCommand(byte[] name) {
+            this.name = name;
+        }
+
+        @Override
+        public byte[] getBytes() {
+            return name;
+        }
     }
 
     @Override

@@ -3,6 +3,8 @@ package dev.dunlin.controlplane.nodeclient;
 
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.configuration.Item;
+import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.HostPort;
@@ -140,6 +142,15 @@ public interface NodeClient extends AutoCloseable {
 
     /// Sets a directive until the node restarts (CONFIG SET).
     void setDirective(HostPort node, String name, String value) throws NodeException;
+
+    /// {@return the node's settings, users and function libraries}
+    NodeConfiguration configuration(HostPort node) throws NodeException;
+
+    /// Gives the node an item with a value from [#configuration].
+    void configure(HostPort node, Item item, String value) throws NodeException;
+
+    /// Sends any command on a connection of its own, so that it cannot change the state of a shared one. An error reply is not thrown.
+    Reply call(HostPort node, List<byte[]> words) throws NodeException;
 
     /// Closes every connection.
     @Override

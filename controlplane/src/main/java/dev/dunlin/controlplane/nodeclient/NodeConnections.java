@@ -112,6 +112,24 @@ final class NodeConnections implements AutoCloseable {
                                 known != null && isGood(known)
                                         ? known
                                         : logIn(place, credentials.passwords().get().all()));
+        return connected(node, connecting);
+    }
+
+    /// {@return a new connection to the node, which the caller closes}
+    StatefulRedisConnection<byte[], byte[]> open(HostPort node) throws NodeException {
+        var connecting = logIn(new Place(node, 0), credentials.passwords().get().all());
+        try {
+            return connected(node, connecting);
+        } catch (NodeException e) {
+            // After a timeout it may still connect.
+            var _ = connecting.thenAccept(StatefulRedisConnection::closeAsync);
+            throw e;
+        }
+    }
+
+    private StatefulRedisConnection<byte[], byte[]> connected(
+            HostPort node, CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connecting)
+            throws NodeException {
         try {
             return connecting.get(
                     CONNECT_TIMEOUT.plus(COMMAND_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS);

@@ -3,9 +3,11 @@ package dev.dunlin.controlplane.observe;
 
 import dev.dunlin.clusterbus.model.OpenSlot;
 import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.controlplane.health.ConfigurationChecks;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -68,7 +70,7 @@ public final class ClusterMetrics {
         if (poll.snapshot() == null) {
             return;
         }
-        for (var check : Finding.Check.values()) {
+        for (var check : EnumSet.complementOf(EnumSet.copyOf(ConfigurationChecks.CHECKS))) {
             for (var severity : Finding.Severity.values()) {
                 long count =
                         poll.findings().stream()

@@ -3,6 +3,8 @@ package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.configuration.Item;
+import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
@@ -70,6 +72,11 @@ public final class Changes {
         }
     }
 
+    /// {@return the configuration of each member that answers}
+    public Map<HostPort, NodeConfiguration> configurations(ClusterSnapshot snapshot) {
+        return known.configurations(snapshot.answering(_ -> true));
+    }
+
     static Refused denied(NodeException e) {
         return new Refused(
                 Refused.Code.DENIED,
@@ -100,6 +107,13 @@ public final class Changes {
     /// @param primary the primary to follow, empty to have one chosen; only for a replica
     public Plan addNode(HostPort address, boolean replica, String primary, boolean rebalance)
             throws Refused {
+        return addNode(address, replica, primary, rebalance, true);
+    }
+
+    /// Same, and `copies` says whether the node gets the settings, users and function libraries of the primaries.
+    public Plan addNode(
+            HostPort address, boolean replica, String primary, boolean rebalance, boolean copies)
+            throws Refused {
         if (replica && rebalance) {
             throw new Refused(
                     Refused.Code.INVALID,
@@ -122,6 +136,17 @@ public final class Changes {
         Plan plan = AddNode.plan(topology, probe, role);
         if (ShardDurability.anyHasRecord(snapshot)) {
             plan = LosslessPlans.joining(plan, snapshot, probe, durabilityOf(address));
+        }
+        if (copies) {
+            // A replica gets the libraries with the data.
+            plan =
+                    new ConfigurationPlans(known, snapshot)
+                            .joining(
+                                    plan,
+                                    probe,
+                                    replica
+                                            ? List.of(Item.Kind.SETTING, Item.Kind.USER)
+                                            : List.of(Item.Kind.values()));
         }
         // Other plans only warn: they repair a shard, and a small replica is better than none.
         List<String> small = new PlanCheck(client, snapshot, plan).smallReplicas();
@@ -163,7 +188,14 @@ public final class Changes {
                 primary.isPresent()
                         ? new AddNode.Role.Replica(Optional.of(require(topology, primary.get())))
                         : new AddNode.Role.Primary(false, THRESHOLD_DEFAULT);
-        return checked(FillPlace.join(topology, NodeProbe.of(client, place), gone, role), snapshot);
+        NodeProbe probe = NodeProbe.of(client, place);
+        // The platform gives a node its settings and users, which may be newer than those of the
+        // other nodes.
+        List<Item.Kind> copied = primary.isPresent() ? List.of() : List.of(Item.Kind.LIBRARY);
+        return checked(
+                new ConfigurationPlans(known, snapshot)
+                        .joining(FillPlace.join(topology, probe, gone, role), probe, copied),
+                snapshot);
     }
 
     /// Plans to let a blank node serve the slots of a member that is gone with all copies of its
@@ -352,6 +384,7 @@ public final class Changes {
                     "memory cannot be checked: " + e.text(),
                     e.adviceOr("clusterctl check"));
         }
+        warnings.addAll(new ConfigurationPlans(known, snapshot).warnings(plan));
         long keys = countKeys(plan, snapshot.topology());
         return plans.keep(
                 new Plan(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterReader;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeException;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +79,11 @@ public final class KnownNodes {
         var snapshot = reader.read(addresses());
         learn(snapshot);
         return snapshot;
+    }
+
+    /// {@return the configuration of each of these nodes that answers}
+    Map<HostPort, NodeConfiguration> configurations(Collection<HostPort> nodes) {
+        return reader.configurations(nodes);
     }
 
     /// Remembers the addresses of all members, unless there is only one: a node that is alone says

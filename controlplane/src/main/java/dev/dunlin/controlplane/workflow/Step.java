@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.configuration.Item;
 import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.util.List;
@@ -30,6 +31,7 @@ import java.util.List;
     @JsonSubTypes.Type(value = Step.SetDurability.class, name = "setDurability"),
     @JsonSubTypes.Type(value = Step.AwaitInSync.class, name = "awaitInSync"),
     @JsonSubTypes.Type(value = Step.AcceptLoss.class, name = "acceptLoss"),
+    @JsonSubTypes.Type(value = Step.CopyConfiguration.class, name = "copyConfiguration"),
 })
 public sealed interface Step {
     /// {@return what it does, in words}
@@ -203,6 +205,22 @@ public sealed interface Step {
         @Override
         public String text() {
             return "make " + node.address() + " the primary and the only member of its in-sync set";
+        }
+    }
+
+    /// Gives a node that has not joined yet the items of these kinds on which the primaries agree. The values are read when the step runs,
+    /// so that no password hash is in the journal.
+    ///
+    /// @param expected the items that differed when the plan was made, for people
+    record CopyConfiguration(Member node, List<Item.Kind> kinds, String expected) implements Step {
+        /// Copies the list.
+        public CopyConfiguration {
+            kinds = List.copyOf(kinds);
+        }
+
+        @Override
+        public String text() {
+            return "copy from the primaries to " + node.address() + ": " + expected;
         }
     }
 }

@@ -53,6 +53,7 @@ final class StepRunner {
             case Step.AwaitClients await -> awaitClients(context, await);
             case Step.ForgetNode forget -> forgetNode(context, forget);
             case Step.Promote promote -> promote(context, promote);
+            case Step.CopyConfiguration copy -> ConfigurationSteps.copy(context, copy);
             case Step.EnableAof enable -> new DurabilitySteps(context).enableAof(enable);
             case Step.SetDurability set -> new DurabilitySteps(context).setDurability(set);
             case Step.AwaitInSync await -> new DurabilitySteps(context).awaitInSync(await);

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class AccessInterceptorTest {
     private static final Set<String> FOR_ADMINS =
-            Set.of("Create", "Add", "Remove", "Set", "AcceptLoss");
+            Set.of("Create", "Add", "Remove", "Set", "AcceptLoss", "Call");
 
     @TempDir Path temp;
 

@@ -6,6 +6,7 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.OpenSlot;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.configuration.Item;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
@@ -124,6 +125,9 @@ public final class FakeCluster {
 
         public boolean appendonly;
         public String appendfsync = "everysec";
+
+        /// Its users, function libraries and other settings.
+        final Map<Item, String> configuration = new TreeMap<>();
 
         Node(NodeId id, HostPort address) {
             this.id = id;

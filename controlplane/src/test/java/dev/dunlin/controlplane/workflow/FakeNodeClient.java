@@ -4,9 +4,12 @@ package dev.dunlin.controlplane.workflow;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.configuration.Item;
+import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
+import dev.dunlin.controlplane.nodeclient.Reply;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.HostPort;
@@ -17,6 +20,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// Talks to a [FakeCluster], with Redis's own error texts, and makes something go wrong at the n-th call.
@@ -643,6 +647,29 @@ public final class FakeNodeClient implements NodeClient {
                     }
                     return true;
                 });
+    }
+
+    @Override
+    public NodeConfiguration configuration(HostPort address) throws NodeException {
+        return call(address, node -> new NodeConfiguration(node.configuration, Set.of()));
+    }
+
+    @Override
+    public void configure(HostPort address, Item item, String value) throws NodeException {
+        call(
+                address,
+                node -> {
+                    if (value.contains("invalid")) {
+                        throw error(node, "ERR Error in modifier '" + value + "'");
+                    }
+                    node.configuration.put(item, value);
+                    return true;
+                });
+    }
+
+    @Override
+    public Reply call(HostPort address, List<byte[]> words) throws NodeException {
+        return call(address, _ -> new Reply.Failed("ERR unknown command"));
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.testkit.Repetition;
+import dev.dunlin.controlplane.configuration.Item;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import java.io.IOException;
@@ -68,6 +69,10 @@ class WorkflowFaultTest {
                 loadOldKeys(cluster);
             }
             if (this == ADD_WITH_REPLICA) {
+                cluster.nodes
+                        .values()
+                        .forEach(node ->
+                                node.configuration.put(new Item(Item.Kind.USER, "app"), "on"));
                 cluster.addNode(7007);
             }
             return cluster;

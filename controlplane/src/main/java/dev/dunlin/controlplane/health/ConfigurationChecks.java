@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.health;
+
+import dev.dunlin.controlplane.configuration.Drift;
+import dev.dunlin.controlplane.configuration.Item;
+import dev.dunlin.controlplane.configuration.NodeConfiguration;
+import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.controlplane.topology.Topology;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// Reports settings, users and function libraries that differ between nodes. It shows no rules of users and no code.
+public final class ConfigurationChecks {
+    /// They need three more commands on each node, so only `clusterctl check` runs them.
+    public static final Set<Finding.Check> CHECKS =
+            Set.of(Finding.Check.CONFIGURATION_DRIFT, Finding.Check.CONFIGURATION_UNKNOWN);
+
+    private static final int NODES_NAMED_MAX = 3;
+
+    private ConfigurationChecks() {}
+
+    /// {@return the findings, the worst first}
+    public static List<Finding> run(Topology topology, Map<HostPort, NodeConfiguration> nodes) {
+        var primaries = new HashSet<HostPort>();
+        topology.primaries()
+                .forEach(node -> Optional.ofNullable(node.address()).ifPresent(primaries::add));
+        var findings = new ArrayList<Finding>();
+        for (Drift drift : Drift.find(nodes, primaries)) {
+            findings.add(
+                    new Finding(
+                            Finding.Check.CONFIGURATION_DRIFT,
+                            Finding.Severity.WARN,
+                            drift.item().toString(),
+                            evidence(drift),
+                            remedy(drift.item())));
+        }
+        var hidden = new TreeSet<Item.Kind>();
+        nodes.values().forEach(node -> hidden.addAll(node.unreadable()));
+        if (!hidden.isEmpty()) {
+            findings.add(
+                    new Finding(
+                            Finding.Check.CONFIGURATION_UNKNOWN,
+                            Finding.Severity.INFO,
+                            "cluster",
+                            "not compared, because some nodes do not show them: "
+                                    + hidden.stream()
+                                            .map(Item.Kind::plural)
+                                            .collect(Collectors.joining(", ")),
+                            "give the control plane's user the rights that docs/control-plane.md lists"));
+        }
+        return findings;
+    }
+
+    private static String evidence(Drift drift) {
+        var text = new StringJoiner("; ");
+        int number = 0;
+        for (Drift.Variant variant : drift.variants()) {
+            String value;
+            if (variant.value() == null) {
+                value = "missing";
+            } else if (drift.item().kind() == Item.Kind.SETTING) {
+                value = '"' + variant.value() + '"';
+            } else {
+                value = "variant " + ++number;
+            }
+            text.add(value + " on " + names(variant.nodes()));
+        }
+        return text.toString();
+    }
+
+    private static String names(List<HostPort> nodes) {
+        String named =
+                nodes.stream()
+                        .limit(NODES_NAMED_MAX)
+                        .map(HostPort::toString)
+                        .collect(Collectors.joining(", "));
+        return nodes.size() <= NODES_NAMED_MAX
+                ? named
+                : named + " and " + (nodes.size() - NODES_NAMED_MAX) + " more";
+    }
+
+    private static String remedy(Item item) {
+        return switch (item.kind()) {
+            case SETTING -> "clusterctl call CONFIG SET " + item.name() + " VALUE";
+            case USER -> "clusterctl call ACL SETUSER USER reset RULES...";
+            case LIBRARY -> "clusterctl call --primaries --stdin FUNCTION LOAD REPLACE <FILE";
+        };
+    }
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow;
+
+import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.controlplane.configuration.ConfigurationCopy;
+import dev.dunlin.controlplane.configuration.Item;
+import dev.dunlin.controlplane.configuration.NodeConfiguration;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.HostPort;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Adapts plans so that a node has the cluster's settings, users and function libraries before it serves clients.
+///
+/// Thread: the caller's; it asks the nodes and blocks.
+record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
+    /// {@return the addresses of the primaries that have slots and answer}
+    static List<HostPort> owners(ClusterSnapshot snapshot) {
+        return snapshot.answering(node -> !node.slots().isEmpty());
+    }
+
+    /// {@return the plan, with a first step that copies items of these kinds if the joining node lacks some}
+    Plan joining(Plan plan, NodeProbe node, List<Item.Kind> kinds) throws Refused {
+        if (kinds.isEmpty()) {
+            return plan;
+        }
+        NodeConfiguration own = known.configurations(List.of(node.address())).get(node.address());
+        Map<HostPort, NodeConfiguration> primaries = known.configurations(owners(snapshot));
+        if (own == null || primaries.isEmpty()) {
+            throw new Refused(
+                    Refused.Code.UNREACHABLE,
+                    "the configuration of "
+                            + (own == null ? node.address() : "the primaries")
+                            + " cannot be read",
+                    "clusterctl check");
+        }
+        Set<Item> missing = ConfigurationCopy.missing(primaries.values(), own, kinds).keySet();
+        if (missing.isEmpty()) {
+            return plan;
+        }
+        var steps = new ArrayList<>(plan.steps());
+        steps.addFirst(new Step.CopyConfiguration(node.member(), kinds, Item.text(missing)));
+        return Plan.of(
+                plan.kind(),
+                plan.fingerprint(),
+                steps,
+                plan.shards(),
+                plan.warnings(),
+                plan.keysToMove());
+    }
+
+    /// {@return a warning for each member that gets slots and lacks users or libraries of their source}
+    List<String> warnings(Plan plan) {
+        var ends = new HashSet<NodeId>();
+        plan.moves()
+                .forEach(move ->
+                        ends.addAll(List.of(move.source().primary(), move.target().primary())));
+        Map<HostPort, NodeConfiguration> nodes =
+                known.configurations(snapshot.answering(node -> ends.contains(node.id())));
+        var lacking = new TreeMap<String, Set<Item>>();
+        for (Step.MigrateSlots move : plan.moves()) {
+            Optional<NodeConfiguration> source = address(move.source()).map(nodes::get);
+            Optional<NodeConfiguration> target = address(move.target()).map(nodes::get);
+            if (source.isPresent() && target.isPresent()) {
+                target.get()
+                        .lacks(source.get())
+                        .forEach(item ->
+                                lacking.computeIfAbsent(move.targetName(), _ -> new TreeSet<>())
+                                        .add(item));
+            }
+        }
+        return lacking.entrySet().stream()
+                .map(entry ->
+                        "clients may get errors from "
+                                + entry.getKey()
+                                + ", which lacks: "
+                                + Item.text(entry.getValue()))
+                .toList();
+    }
+
+    private Optional<HostPort> address(ShardRef shard) {
+        return snapshot.topology().node(shard.primary()).map(ClusterNode::address);
+    }
+}
