@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Add an empty node to the cluster.",
             "Without an address, a new node of the local cluster is started on the next free port.",
+            "The node first gets the settings, users and function libraries on which the primaries agree.",
             "Asks for confirmation only with --rebalance, which migrates slots."
         },
         footer = {
@@ -60,6 +61,11 @@ final class AddNodeCommand implements Callable<Integer> {
     @Option(names = "--rebalance", description = "Give the new primary its share of the slots.")
     boolean rebalance;
 
+    @Option(
+            names = "--no-copy",
+            description = "Do not copy settings, users and function libraries to the node.")
+    boolean noCopy;
+
     @Mixin CommonOptions common = new CommonOptions();
 
     AddNodeCommand(Session session) {
@@ -84,6 +90,7 @@ final class AddNodeCommand implements Callable<Integer> {
                         .setReplica(replica || !primary.isEmpty())
                         .setPrimary(primary)
                         .setRebalance(rebalance)
+                        .setSkipCopy(noCopy)
                         .setOptions(
                                 dev.dunlin.controlplane.v1.ChangeOptions.newBuilder()
                                         .setDryRun(true))
@@ -102,6 +109,7 @@ final class AddNodeCommand implements Callable<Integer> {
         command.append(replica && primary.isEmpty() ? " --replica" : "");
         command.append(primary.isEmpty() ? "" : " --primary " + primary);
         command.append(rebalance ? " --rebalance" : "");
+        command.append(noCopy ? " --no-copy" : "");
         return command.append(" --yes").toString();
     }
 

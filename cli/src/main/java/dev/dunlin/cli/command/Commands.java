@@ -45,6 +45,8 @@ public final class Commands {
                         new DownCommand(session),
                         new StatusCommand(session),
                         new CheckCommand(session),
+                        new LocateCommand(session),
+                        new CallCommand(session),
                         new AddNodeCommand(session),
                         new RemoveNodeCommand(session),
                         new ReshardCommand(session),
@@ -66,6 +68,8 @@ public final class Commands {
         configure(root);
         root.getSubcommands().values().forEach(Commands::configure);
         root.setColorScheme(CommandLine.Help.defaultColorScheme(ansi));
+        // A key or an argument of a node's command may begin with @.
+        root.setExpandAtFiles(args.length == 0 || !List.of("call", "locate").contains(args[0]));
         root.setUsageHelpWidth(WIDTH);
         root.setCaseInsensitiveEnumValuesAllowed(true);
         root.setOut(new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8));

@@ -45,10 +45,10 @@ final class PlanView {
         text.append("Steps\n");
         int step = 0;
         for (String words : plan.getStepsList()) {
-            text.append(String.format("  %2d. %s%n", ++step, words));
+            text.append(String.format("  %2d. %s%n", ++step, Words.printable(words)));
         }
         for (String warning : plan.getWarningsList()) {
-            text.append("Warning: ").append(warning).append('\n');
+            text.append("Warning: ").append(Words.printable(warning)).append('\n');
         }
         return text.toString();
     }

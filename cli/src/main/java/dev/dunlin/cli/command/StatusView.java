@@ -148,9 +148,7 @@ final class StatusView {
                 + "  "
                 + finding.getId()
                 + "  "
-                + finding.getObject()
-                + ": "
-                + finding.getEvidence()
+                + Words.printable(finding.getObject() + ": " + finding.getEvidence())
                 + (finding.getRemedy().isEmpty() ? "" : "\n       next: " + finding.getRemedy())
                 + "\n";
     }

@@ -11,6 +11,7 @@ import dev.dunlin.controlplane.v1.ClusterDurability;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.Finding;
 import dev.dunlin.controlplane.v1.InSyncSet;
+import dev.dunlin.controlplane.v1.KeyLocation;
 import dev.dunlin.controlplane.v1.Node;
 import dev.dunlin.controlplane.v1.NodeRole;
 import dev.dunlin.controlplane.v1.Plan;
@@ -296,6 +297,20 @@ public final class Document {
                         "reason", workflow.getReason(),
                         "slotsPerSecondMax", workflow.getSlotsPerSecondMax()));
         document.put("status", status);
+        return document;
+    }
+
+    /// {@return where a key is}
+    public static Map<String, Object> of(String key, KeyLocation location) {
+        var document = of("KeyLocation");
+        document.put("spec", map("key", key));
+        document.put(
+                "status",
+                map(
+                        "slot",
+                        location.getSlot(),
+                        "nodes",
+                        location.getNodesList().stream().map(Document::node).toList()));
         return document;
     }
 

@@ -39,7 +39,7 @@ public final class ProgressBar {
     /// Shows where the workflow is now.
     public void show(Workflow workflow) {
         if (terminal.errIsTerminal()) {
-            terminal.err().print(CLEAR_LINE + line(workflow));
+            terminal.err().print(CLEAR_LINE + Words.printable(line(workflow)));
             terminal.err().flush();
             drawn = true;
             return;
@@ -54,7 +54,7 @@ public final class ProgressBar {
                                     + "/"
                                     + progress.getStepsTotal()
                                     + "] "
-                                    + lastStep);
+                                    + Words.printable(lastStep));
             printedNs = clockNs.getAsLong();
         } else if (clockNs.getAsLong() - printedNs >= INTERVAL_NS) {
             terminal.err().println("      " + share(progress));

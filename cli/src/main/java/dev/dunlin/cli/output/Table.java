@@ -24,7 +24,7 @@ public final class Table {
         }
         var row = new ArrayList<String>();
         for (Object cell : cells) {
-            row.add(String.valueOf(cell));
+            row.add(Words.printable(String.valueOf(cell)));
         }
         rows.add(row);
         return this;

@@ -105,6 +105,18 @@ public final class Words {
         return String.format(Locale.ROOT, "%dh%02dm", whole / 3600, whole % 3600 / 60);
     }
 
+    /// {@return the text with control characters as `\xNN`, so that it stays on its line and cannot steer a terminal}
+    public static String printable(String text) {
+        var shown = new StringBuilder();
+        text.chars()
+                .forEach(c ->
+                        shown.append(
+                                Character.isISOControl(c)
+                                        ? String.format(Locale.ROOT, "\\x%02x", c)
+                                        : (char) c));
+        return shown.toString();
+    }
+
     /// {@return `1 slot`, `2 slots`}
     public static String count(long count, String noun) {
         return count + " " + noun + (count == 1 ? "" : "s");

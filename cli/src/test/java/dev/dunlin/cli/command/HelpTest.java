@@ -58,6 +58,8 @@ class HelpTest {
                 "down",
                 "status",
                 "check",
+                "locate",
+                "call",
                 "add-node",
                 "remove-node",
                 "reshard",

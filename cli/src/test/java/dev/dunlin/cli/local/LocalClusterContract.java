@@ -357,16 +357,108 @@ abstract class LocalClusterContract {
     }
 
     @Test
-    void givenNobodyToAnswer_whenAnEmptyNodeIsAdded_thenItJoinsBecauseThatCostsNothing()
-            throws Exception {
+    void
+            givenAUserAFunctionAndASetting_whenANodeIsAddedAndGetsTheirSlot_thenClientsFindThemThereAndCheckReportsDrift()
+                    throws Exception {
+        String code =
+                "#!lua name=billing\nredis.register_function('charge', function(k) return redis.call('INCR', k[1]) end) -- \u20ac\n";
+        cluster.ok(
+                "call",
+                "--",
+                "ACL",
+                "SETUSER",
+                "app",
+                "on",
+                ">secret",
+                "~*",
+                "+@all",
+                "-@admin",
+                "(~other:* +get)");
+        cluster.ok("call", "CONFIG", "SET", "notify-keyspace-events", "Ex");
+        var loaded =
+                cluster.cli()
+                        .runInteractive(
+                                "\uFEFF" + code,
+                                "call",
+                                "--primaries",
+                                "--stdin",
+                                "FUNCTION",
+                                "LOAD");
+        assertThat(loaded.out()).as(loaded.err()).hasLineCount(3).contains("primary  billing");
+        JsonNode place =
+                TestCluster.json(cluster.ok("locate", "@account", "-o", "json").out())
+                        .get("status");
+        String owner = cluster.ownerOf(place.get("slot").asInt());
+        assertThat(place.get("nodes").findValuesAsText("address"))
+                .containsExactly(owner, cluster.replicaOf(owner));
+
         String added = cluster.addNode();
-        assertThat(cluster.slotsOf(added)).isZero();
+        cluster.ok("reshard", "--to", added, "--slots", place.get("slot").asText(), "--yes");
+
+        try {
+            assertThat(
+                            redisCli(
+                                    "-p",
+                                    port(added),
+                                    "--user",
+                                    "app",
+                                    "--pass",
+                                    "secret",
+                                    "--no-auth-warning",
+                                    "FCALL",
+                                    "charge",
+                                    "1",
+                                    "@account"))
+                    .isEqualTo("1\n");
+            assertThat(cluster.cli().run("check").out()).doesNotContain("CONFIGURATION_");
+            redisCli("-p", port(added), "ACL", "SETUSER", "app", ">other");
+            redisCli("-p", port(added), "CONFIG", "SET", "notify-keyspace-events", "");
+            redisCli("-p", port(added), "FUNCTION", "FLUSH");
+            assertThat(cluster.cli().run("check").out())
+                    .containsPattern(
+                            "setting notify-keyspace-events: \"xE\" on .* and 3 more; \"\" on "
+                                    + added)
+                    .containsPattern("user app: variant 1 on .*; variant 2 on " + added)
+                    .containsPattern(
+                            "function library billing: variant 1 on .*; missing on " + added)
+                    .doesNotContainPattern("[0-9a-f]{64}");
+        } finally {
+            redisCli("-p", port(added), "DEL", "@account");
+            cluster.ok("call", "ACL", "DELUSER", "app");
+            cluster.ok("call", "CONFIG", "SET", "notify-keyspace-events", "");
+            cluster.ok("call", "--primaries", "FUNCTION", "FLUSH");
+        }
         var refused = cluster.cli().run("remove-node", added);
         assertThat(refused.status()).isEqualTo(ExitCode.NEEDS_APPROVAL.status());
         cluster.ok("remove-node", added, "--yes");
-
         assertThat(cluster.status().get("nodes")).hasSize(NODES);
         assertThat(Ports.accepts(Integer.parseInt(port(added)))).as("it was stopped").isFalse();
+    }
+
+    @Test
+    void givenRepliesOfEveryShape_whenACommandIsSentToAllNodes_thenEachIsShownAndErrorsFailIt() {
+        String script = "return {1, 'a\\27b', false, {}, {{'deep'}}, {err='E nested'}, '\\255'}";
+
+        var json = cluster.ok("call", "-o", "json", "--primaries", "EVAL", script, "0");
+        var text = cluster.ok("call", "--primaries", "EVAL", script, "0");
+        var open = cluster.ok("call", "MULTI");
+        var failed = cluster.cli().run("call", "NOSUCH");
+
+        assertThat(TestCluster.json(json.out()).findValues("reply"))
+                .hasSize(3)
+                .first()
+                .asString()
+                .isEqualTo(
+                        "[1,\"a\\u001Bb\",null,[],[[\"deep\"]],{\"error\":\"E nested\"},{\"base64\":\"/w==\"}]");
+        assertThat(text.out())
+                .contains("  2) a\\x1bb\n  3) (nil)\n  4) (empty array)\n  5) 1) 1) deep\n");
+        assertThat(open.out()).hasLineCount(NODES);
+        assertThat(cluster.status().get("healthy").asBoolean())
+                .as("MULTI has not reached a shared connection")
+                .isTrue();
+        assertThat(failed.status()).isEqualTo(ExitCode.FAILED.status());
+        assertThat(failed.err()).contains("failed on 6 of 6 nodes");
+        assertThat(cluster.ok("call", "--dry-run", "--replicas", "SHUTDOWN").out()).hasLineCount(3);
     }
 
     @Test

@@ -34,12 +34,4 @@ class RedisServerClusterTest extends LocalClusterContract {
     void givenAClusterThatWasStopped_whenStartedAgain_thenItsTopologyIsTheSame() throws Exception {
         super.givenAClusterThatWasStopped_whenStartedAgain_thenItsTopologyIsTheSame();
     }
-
-    @Test
-    @Tag(Repetition.TAG)
-    @Override
-    void givenNobodyToAnswer_whenAnEmptyNodeIsAdded_thenItJoinsBecauseThatCostsNothing()
-            throws Exception {
-        super.givenNobodyToAnswer_whenAnEmptyNodeIsAdded_thenItJoinsBecauseThatCostsNothing();
-    }
 }

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command;
+
+import com.google.protobuf.ByteString;
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.Connection;
+import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.output.Words;
+import dev.dunlin.controlplane.v1.CallRequest;
+import dev.dunlin.controlplane.v1.NodeReply;
+import dev.dunlin.controlplane.v1.NodeRole;
+import java.io.IOException;
+import java.nio.CharBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `clusterctl call`.
+@Command(
+        name = "call",
+        description = {
+            "Run one command on every node, and show each reply.",
+            "Nothing is retried or undone. Put -- before the command if an argument begins with a dash."
+        },
+        footer = {
+            "",
+            "Exit status: 1 if a node replied with an error or did not answer.",
+            "",
+            "Examples:",
+            "  clusterctl call --primaries DBSIZE",
+            "  clusterctl call CONFIG SET maxmemory-policy allkeys-lru",
+            "  clusterctl call --primaries --stdin FUNCTION LOAD REPLACE <library.lua",
+            "  clusterctl call -- ACL SETUSER app -@admin",
+            "  clusterctl call -o json CONFIG GET appendonly"
+        })
+final class CallCommand implements Callable<Integer> {
+    /// The control plane accepts requests of 4 MiB.
+    private static final int STDIN_CHARS_MAX = 1 << 20;
+
+    private final Session session;
+
+    @Parameters(arity = "1..*", paramLabel = "WORD", description = "The command and its arguments.")
+    List<String> words = new ArrayList<>();
+
+    @Option(names = "--primaries", description = "Only on primaries.")
+    boolean primaries;
+
+    @Option(names = "--replicas", description = "Only on replicas.")
+    boolean replicas;
+
+    @Option(
+            names = "--stdin",
+            description = "Read the last argument from standard input, as UTF-8 text.")
+    boolean stdin;
+
+    @Option(names = "--dry-run", description = "List the nodes and send nothing.")
+    boolean dryRun;
+
+    @Mixin CommonOptions common = new CommonOptions();
+
+    CallCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        var request = CallRequest.newBuilder().setDryRun(dryRun);
+        words.forEach(word -> request.addWords(ByteString.copyFromUtf8(word)));
+        if (stdin) {
+            request.addWords(ByteString.copyFromUtf8(readStdin()));
+        }
+        if (primaries != replicas) {
+            request.setRole(primaries ? NodeRole.NODE_ROLE_PRIMARY : NodeRole.NODE_ROLE_REPLICA);
+        }
+        try (Connection connection = session.connect(common)) {
+            List<NodeReply> nodes =
+                    connection.call(c -> c.nodes().call(request.build())).getNodesList();
+            session.print(common.output, ReplyView.text(nodes), ReplyView.document(nodes));
+            long failed = nodes.stream().filter(node -> node.getReply().hasError()).count();
+            if (failed > 0) {
+                throw new CliException(
+                        ExitCode.FAILED,
+                        "the command failed on "
+                                + failed
+                                + " of "
+                                + Words.count(nodes.size(), "node"),
+                        failed < nodes.size() ? "it has run on the others" : "",
+                        "clusterctl check");
+            }
+            return ExitCode.OK.status();
+        }
+    }
+
+    private String readStdin() {
+        var buffer = CharBuffer.allocate(STDIN_CHARS_MAX + 1);
+        try {
+            int read = 0;
+            while (read >= 0 && buffer.hasRemaining()) {
+                read = session.terminal().in().read(buffer);
+            }
+        } catch (IOException e) {
+            throw CliException.usage(
+                    "standard input cannot be read: " + e.getMessage(), "clusterctl call --help");
+        }
+        if (!buffer.hasRemaining()) {
+            throw CliException.usage(
+                    "standard input has more than " + STDIN_CHARS_MAX + " characters",
+                    "redis-cli -x, on each node");
+        }
+        String text = buffer.flip().toString();
+        if (text.indexOf('\uFFFD') >= 0) {
+            throw CliException.usage(
+                    "standard input is not UTF-8 text", "convert it with iconv -t UTF-8");
+        }
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    }
+}
