@@ -51,6 +51,7 @@ public final class Commands {
                         new RemoveNodeCommand(session),
                         new ReshardCommand(session),
                         new RebalanceCommand(session),
+                        new UndoCommand(session),
                         new FailoverCommand(session),
                         new DurabilityCommand(session),
                         new AcceptLossCommand(session),

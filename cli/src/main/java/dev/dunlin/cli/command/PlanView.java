@@ -4,6 +4,7 @@ package dev.dunlin.cli.command;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.Plan;
+import java.util.stream.Collectors;
 
 /// A plan as text for people.
 final class PlanView {
@@ -21,7 +22,7 @@ final class PlanView {
                 .append(plan.getFingerprint())
                 .append('\n');
         if (plan.getStepsCount() == 0) {
-            return text.append("Nothing to do.\n").toString();
+            return text.append("Nothing to do.\n").append(warnings(plan)).toString();
         }
         var moves = new Table("MOVE", "FROM", "TO", "SLOTS", "WHICH");
         int number = 0;
@@ -47,10 +48,13 @@ final class PlanView {
         for (String words : plan.getStepsList()) {
             text.append(String.format("  %2d. %s%n", ++step, Words.printable(words)));
         }
-        for (String warning : plan.getWarningsList()) {
-            text.append("Warning: ").append(Words.printable(warning)).append('\n');
-        }
-        return text.toString();
+        return text.append(warnings(plan)).toString();
+    }
+
+    private static String warnings(Plan plan) {
+        return plan.getWarningsList().stream()
+                .map(warning -> "Warning: " + Words.printable(warning) + "\n")
+                .collect(Collectors.joining());
     }
 
     private static String shards(Plan plan) {

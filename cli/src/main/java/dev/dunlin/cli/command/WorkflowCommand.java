@@ -12,10 +12,13 @@ import dev.dunlin.controlplane.v1.CancelWorkflowRequest;
 import dev.dunlin.controlplane.v1.GetWorkflowRequest;
 import dev.dunlin.controlplane.v1.LimitWorkflowRequest;
 import dev.dunlin.controlplane.v1.ListWorkflowsRequest;
+import dev.dunlin.controlplane.v1.PauseWorkflowRequest;
+import dev.dunlin.controlplane.v1.ResumeWorkflowRequest;
 import dev.dunlin.controlplane.v1.RetryWorkflowRequest;
 import dev.dunlin.controlplane.v1.Workflow;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,12 +30,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "workflow",
         aliases = "wf",
-        description = "List, watch, cancel, retry or throttle workflows.",
+        description = "List, watch, pause, cancel, retry or throttle workflows.",
         footer = {
             "",
             "Examples:",
             "  clusterctl workflow list",
             "  clusterctl workflow watch wf-000003",
+            "  clusterctl workflow pause 3            holds wf-000003; no slot stays open",
+            "  clusterctl workflow resume 3",
             "  clusterctl workflow cancel wf-000003   stops after the slot being moved",
             "  clusterctl workflow retry wf-000003    resumes where it failed",
             "  clusterctl workflow limit wf-000003 --slots-per-second 20",
@@ -46,6 +51,8 @@ final class WorkflowCommand implements Callable<Integer> {
         list,
         show,
         watch,
+        pause,
+        resume,
         cancel,
         retry,
         limit
@@ -59,7 +66,7 @@ final class WorkflowCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "ID",
             defaultValue = "",
-            description = "The workflow. Required except for list.")
+            description = "The workflow, or its number. Required except for list.")
     String id = "";
 
     @Option(
@@ -95,8 +102,26 @@ final class WorkflowCommand implements Callable<Integer> {
                     "",
                     "clusterctl workflow limit ID --slots-per-second N");
         }
+        id = fullId(id);
         try (Connection connection = session.connect(common)) {
             switch (verb) {
+                case pause ->
+                        print(
+                                connection.call(c ->
+                                        c.workflows()
+                                                .pause(
+                                                        PauseWorkflowRequest.newBuilder()
+                                                                .setId(id)
+                                                                .build())));
+                case resume ->
+                        follow(
+                                connection,
+                                connection.call(c ->
+                                        c.workflows()
+                                                .resume(
+                                                        ResumeWorkflowRequest.newBuilder()
+                                                                .setId(id)
+                                                                .build())));
                 case list -> list(connection);
                 case show -> print(connection.call(c -> c.workflows().get(get())));
                 case watch -> follow(connection, connection.call(c -> c.workflows().get(get())));
@@ -108,6 +133,13 @@ final class WorkflowCommand implements Callable<Integer> {
             }
             return ExitCode.OK.status();
         }
+    }
+
+    /// {@return `wf-000003` for `3`}
+    static String fullId(String id) {
+        return id.matches("[0-9]{1,9}")
+                ? String.format(Locale.ROOT, "wf-%06d", Integer.parseInt(id))
+                : id;
     }
 
     private GetWorkflowRequest get() {
@@ -140,7 +172,7 @@ final class WorkflowCommand implements Callable<Integer> {
             table.row(
                     workflow.getId(),
                     Words.kind(workflow.getKind()),
-                    Words.state(workflow.getState()),
+                    state(workflow),
                     progress.getStepsDone() + "/" + progress.getStepsTotal(),
                     progress.getSlotsTotal() == 0
                             ? "-"
@@ -178,6 +210,10 @@ final class WorkflowCommand implements Callable<Integer> {
         session.print(common.output, text.toString(), Document.of(workflow));
     }
 
+    private static String state(Workflow workflow) {
+        return workflow.getPaused() ? "PAUSED" : Words.state(workflow.getState());
+    }
+
     /// {@return a workflow on one line}
     static String line(Workflow workflow) {
         var progress = workflow.getProgress();
@@ -187,7 +223,7 @@ final class WorkflowCommand implements Callable<Integer> {
                         .append(' ')
                         .append(Words.kind(workflow.getKind()))
                         .append(' ')
-                        .append(Words.state(workflow.getState()))
+                        .append(state(workflow))
                         .append("  step ")
                         .append(progress.getStepsDone())
                         .append('/')
@@ -201,10 +237,11 @@ final class WorkflowCommand implements Callable<Integer> {
         if (workflow.getSlotsPerSecondMax() > 0) {
             line.append("  limit ").append(workflow.getSlotsPerSecondMax()).append(" slots/s");
         }
-        if (progress.hasEta() && !WorkflowWatcher.ended(workflow)) {
+        boolean advances = !WorkflowWatcher.ended(workflow) && !workflow.getPaused();
+        if (progress.hasEta() && advances) {
             line.append("  ETA ").append(Words.duration(progress.getEta().getSeconds()));
         }
-        if (!progress.getStallReason().isEmpty() && !WorkflowWatcher.ended(workflow)) {
+        if (!progress.getStallReason().isEmpty() && advances) {
             line.append("  waiting: ").append(progress.getStallReason());
         }
         return line.toString();

@@ -269,6 +269,9 @@ public final class Document {
                                         "keysPerSecond", rounded(progress.getKeysPerSecond()),
                                         "slotsPerSecond", rounded(progress.getSlotsPerSecond()),
                                         "stallReason", progress.getStallReason()));
+        if (workflow.getPaused()) {
+            status.put("paused", true);
+        }
         if (progress.hasEta()) {
             status.put(
                     "eta",

@@ -64,6 +64,7 @@ class HelpTest {
                 "remove-node",
                 "reshard",
                 "rebalance",
+                "undo",
                 "failover",
                 "durability",
                 "accept-loss",

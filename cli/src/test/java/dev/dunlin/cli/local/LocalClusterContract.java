@@ -242,6 +242,8 @@ abstract class LocalClusterContract {
         String id = startMove(target, 300, 1);
 
         var busy = cluster.cli().run("rebalance", "--yes", "--threshold", "0");
+        assertThat(cluster.ok("workflow", "pause", id.replaceFirst("wf-0*", "")).out())
+                .contains(id, "PAUSED");
         cluster.ok("workflow", "cancel", id);
 
         assertThat(busy.status()).as(busy.err()).isEqualTo(ExitCode.PRECONDITION.status());
@@ -254,6 +256,10 @@ abstract class LocalClusterContract {
         cluster.ok("workflow", "limit", id, "--slots-per-second", "0");
         cluster.ok("workflow", "retry", id);
         assertThat(cluster.slotsOf(target)).isEqualTo(before + 300);
+
+        cluster.ok("undo", id, "--yes");
+
+        assertThat(cluster.slotsOf(target)).isEqualTo(before);
     }
 
     /// {@return the id of a move that goes on during the test}

@@ -31,6 +31,8 @@ final class NeededRoles {
                     V1 + "WorkflowService/Start",
                     V1 + "WorkflowService/Cancel",
                     V1 + "WorkflowService/Limit",
+                    V1 + "WorkflowService/Pause",
+                    V1 + "WorkflowService/Resume",
                     V1 + "WorkflowService/Retry" ->
                     Role.OPERATOR;
             // Even a dry run sends the nodes' password to an address that the caller has chosen.
@@ -44,7 +46,7 @@ final class NeededRoles {
         };
     }
 
-    /// {@return who may start, cancel, limit and retry a workflow of this kind}
+    /// {@return who may start, cancel, limit, pause, resume and retry a workflow of this kind}
     static Role toSteer(Plan.Kind kind) {
         return switch (kind) {
             case REBALANCE_SLOTS, MIGRATE_SLOTS, FAILOVER -> Role.OPERATOR;

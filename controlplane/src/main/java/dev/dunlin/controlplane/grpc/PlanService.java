@@ -33,6 +33,7 @@ public final class PlanService extends PlanServiceGrpc.PlanServiceImplBase {
         return switch (request.getGoalCase()) {
             case RESHARD -> reshard(request.getReshard());
             case REBALANCE -> rebalance(request.getRebalance());
+            case UNDO -> changes.undo(request.getUndo().getWorkflowId());
             case GOAL_NOT_SET ->
                     throw new Refused(
                             Refused.Code.INVALID, "the plan needs a goal", "clusterctl --help");

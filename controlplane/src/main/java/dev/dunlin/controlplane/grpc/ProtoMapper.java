@@ -279,6 +279,7 @@ final class ProtoMapper {
                         .setEndedMs(status.endedMs())
                         .setProgress(progress(status.progress()))
                         .setSlotsPerSecondMax(status.slotsPerSecondMax())
+                        .setPaused(status.paused())
                         .setCursor(status.cursor());
         var failure = status.failure();
         if (failure != null) {

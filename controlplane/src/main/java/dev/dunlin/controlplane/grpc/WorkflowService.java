@@ -6,6 +6,8 @@ import dev.dunlin.controlplane.v1.GetWorkflowRequest;
 import dev.dunlin.controlplane.v1.LimitWorkflowRequest;
 import dev.dunlin.controlplane.v1.ListWorkflowsRequest;
 import dev.dunlin.controlplane.v1.ListWorkflowsResponse;
+import dev.dunlin.controlplane.v1.PauseWorkflowRequest;
+import dev.dunlin.controlplane.v1.ResumeWorkflowRequest;
 import dev.dunlin.controlplane.v1.RetryWorkflowRequest;
 import dev.dunlin.controlplane.v1.StartWorkflowRequest;
 import dev.dunlin.controlplane.v1.WatchWorkflowRequest;
@@ -148,5 +150,23 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
         Replies.unary(
                 observer,
                 () -> ProtoMapper.workflow(runner.retry(steerable(request.getId())).status()));
+    }
+
+    @Override
+    public void pause(PauseWorkflowRequest request, StreamObserver<Workflow> observer) {
+        Replies.unary(
+                observer,
+                () ->
+                        ProtoMapper.workflow(
+                                runner.pause(steerable(request.getId()), true).status()));
+    }
+
+    @Override
+    public void resume(ResumeWorkflowRequest request, StreamObserver<Workflow> observer) {
+        Replies.unary(
+                observer,
+                () ->
+                        ProtoMapper.workflow(
+                                runner.pause(steerable(request.getId()), false).status()));
     }
 }

@@ -257,6 +257,13 @@ public final class Changes {
         return checked(Reshard.plan(topology, from, require(topology, target), amount), snapshot);
     }
 
+    /// Plans to move back the slots that this workflow has moved.
+    public Plan undo(String workflowId) throws Refused {
+        Workflow workflow = runner.require(workflowId);
+        var snapshot = settled();
+        return checked(Undo.plan(snapshot.topology(), workflow.status()), snapshot);
+    }
+
     public Plan failover(String name, boolean force) throws Refused {
         var snapshot = settled();
         return checked(

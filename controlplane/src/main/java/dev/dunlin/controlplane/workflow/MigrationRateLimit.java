@@ -32,7 +32,7 @@ final class MigrationRateLimit {
         return limit > 0 ? Math.clamp(limit / TOGETHER_SHARE, 1, wanted) : wanted;
     }
 
-    /// Waits until the limit allows that many more slots to move.
+    /// Waits until the limit allows that many more slots to move, and the workflow is not paused.
     void await(int slots) throws Failure.StepCancelled, InterruptedException {
         long nowNs = context.pacer().nowNs();
         int limit = context.slotsPerSecondMax().getAsInt();
@@ -43,6 +43,9 @@ final class MigrationRateLimit {
             nowNs = context.pacer().nowNs();
             limit = context.slotsPerSecondMax().getAsInt();
         }
+        context.awaitResumed();
+        context.meter().limited(limit);
+        nowNs = context.pacer().nowNs();
         nextNs = limit > 0 ? Math.max(nextNs + slots * NANOS_PER_SECOND / limit, nowNs) : nowNs;
     }
 }

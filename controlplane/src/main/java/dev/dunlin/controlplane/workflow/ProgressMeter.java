@@ -41,6 +41,7 @@ final class ProgressMeter {
     private double wallNsPerSlot;
     private double keysPerSlot;
     private int measured;
+    private int slotsPerSecondMax;
 
     ProgressMeter(int stepsDone, int stepsTotal, int slotsTotal, Consumer<Progress> publish) {
         this.stepsDone = stepsDone;
@@ -96,6 +97,11 @@ final class ProgressMeter {
         publish();
     }
 
+    /// Records the workflow's rate limit, 0 for none.
+    void limited(int limit) {
+        slotsPerSecondMax = limit;
+    }
+
     /// Records why nothing is moving.
     void stalled(String reason) {
         stallReason = reason;
@@ -110,6 +116,9 @@ final class ProgressMeter {
 
     private void publish() {
         double slotsPerSecond = wallNsPerSlot > 0 ? NANOS / wallNsPerSlot : 0;
+        if (slotsPerSecondMax > 0) {
+            slotsPerSecond = Math.min(slotsPerSecond, slotsPerSecondMax);
+        }
         publish.accept(
                 new Progress(
                         stepsDone,
@@ -132,6 +141,9 @@ final class ProgressMeter {
         int slotsLeft = slotsTotal - slotsDone;
         long keysLeft = Math.max(0, keysTotal - keysDone);
         double seconds = (slotsLeft * nsPerSlot + keysLeft * nsPerKey) / NANOS;
+        if (slotsPerSecondMax > 0) {
+            seconds = Math.max(seconds, (double) slotsLeft / slotsPerSecondMax);
+        }
         double spread = nsPerSlot > 0 ? SPREAD * slotDeviation / nsPerSlot : 0;
         // The mean of many slots varies less than a single slot.
         double share =

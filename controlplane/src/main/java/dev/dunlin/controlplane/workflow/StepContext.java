@@ -6,6 +6,7 @@ import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread: that of the workflow; other threads only open `cancelled`.
 ///
 /// @param slotsPerSecondMax the limit of the moves as it is now, 0 for none
+/// @param paused whether an operator has paused the workflow
 record StepContext(
         NodeClient client,
         KnownNodes known,
@@ -21,7 +23,8 @@ record StepContext(
         RetryPolicy retry,
         ProgressMeter meter,
         CountDownLatch cancelled,
-        IntSupplier slotsPerSecondMax) {
+        IntSupplier slotsPerSecondMax,
+        BooleanSupplier paused) {
     /// Something a step waits for.
     @FunctionalInterface
     interface Condition {
@@ -42,6 +45,18 @@ record StepContext(
         if (isCancelled()) {
             throw new Failure.StepCancelled();
         }
+    }
+
+    /// Waits for as long as the workflow is paused, and throws if it is cancelled. Call it only where no slot is open.
+    void awaitResumed() throws Failure.StepCancelled, InterruptedException {
+        if (paused.getAsBoolean()) {
+            meter.stalled("paused");
+            while (paused.getAsBoolean()) {
+                pause(retry.poll());
+            }
+            meter.stalled("");
+        }
+        stopIfCancelled();
     }
 
     void pause(Duration duration) throws InterruptedException {

@@ -48,6 +48,7 @@ public final class Workflow {
     /// @param endedMs 0 while it runs
     /// @param failure null unless it failed
     /// @param slotsPerSecondMax slots move no faster than this; 0 is no limit
+    /// @param paused whether it is RUNNING and waits to be resumed
     /// @param cursor rises with every change
     public record Status(
             String id,
@@ -61,6 +62,7 @@ public final class Workflow {
             Progress progress,
             @Nullable Failure failure,
             int slotsPerSecondMax,
+            boolean paused,
             long cursor) {}
 
     private Status status;
@@ -86,6 +88,7 @@ public final class Workflow {
                         Progress.idle(0, plan.steps().size(), 0, plan.slotsToMove()),
                         null,
                         slotsPerSecondMax,
+                        false,
                         1);
     }
 
@@ -132,6 +135,14 @@ public final class Workflow {
     }
 
     synchronized void limit(int slotsPerSecondMax) {
+        throttle(slotsPerSecondMax, status.paused);
+    }
+
+    synchronized void pause(boolean paused) {
+        throttle(status.slotsPerSecondMax, paused);
+    }
+
+    private void throttle(int slotsPerSecondMax, boolean paused) {
         status =
                 new Status(
                         status.id,
@@ -145,6 +156,7 @@ public final class Workflow {
                         status.progress,
                         status.failure,
                         slotsPerSecondMax,
+                        paused,
                         status.cursor + 1);
         notifyAll();
     }
@@ -172,6 +184,7 @@ public final class Workflow {
                         progress,
                         failure,
                         status.slotsPerSecondMax,
+                        status.paused && state == State.RUNNING,
                         status.cursor + 1);
         notifyAll();
     }

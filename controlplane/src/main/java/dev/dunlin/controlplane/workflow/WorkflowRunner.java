@@ -75,6 +75,7 @@ public final class WorkflowRunner implements AutoCloseable {
         for (var entry : entries.subList(1, entries.size())) {
             switch (entry) {
                 case WorkflowStore.Entry.Limited(int limit, long _) -> workflow.limit(limit);
+                case WorkflowStore.Entry.Paused(boolean paused, long _) -> workflow.pause(paused);
                 case WorkflowStore.Entry.StepDone(int step, long _) -> workflow.stepDone(step + 1);
                 case WorkflowStore.Entry.StateChanged(
                                 Workflow.State state,
@@ -172,6 +173,32 @@ public final class WorkflowRunner implements AutoCloseable {
         return workflow;
     }
 
+    /// Pauses a running workflow, or resumes it if `paused` is false. A pause lasts through a restart of the control plane.
+    public synchronized Workflow pause(String id, boolean paused) throws Refused, IOException {
+        Workflow workflow = require(id);
+        Workflow.Status status = workflow.status();
+        if (status.state() != Workflow.State.RUNNING) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    "workflow "
+                            + id
+                            + " is "
+                            + status.state()
+                            + "; only a running workflow can be paused or resumed",
+                    "clusterctl workflow "
+                            + (status.state() == Workflow.State.FAILED
+                                            || status.state() == Workflow.State.CANCELLED
+                                    ? "retry "
+                                    : "show ")
+                            + id);
+        }
+        if (status.paused() != paused) {
+            store.append(id, new WorkflowStore.Entry.Paused(paused, pacer.nowMs()));
+            workflow.pause(paused);
+        }
+        return workflow;
+    }
+
     /// {@return the workflow with this id}
     public synchronized Optional<Workflow> find(String id) {
         return Optional.ofNullable(workflows.get(id));
@@ -223,7 +250,7 @@ public final class WorkflowRunner implements AutoCloseable {
         return workflow;
     }
 
-    private Workflow require(String id) throws Refused {
+    synchronized Workflow require(String id) throws Refused {
         Workflow workflow = workflows.get(id);
         if (workflow == null) {
             throw new Refused(
@@ -244,14 +271,18 @@ public final class WorkflowRunner implements AutoCloseable {
         var running = running();
         if (!running.isEmpty()) {
             String id = running.getFirst().id();
+            boolean paused = running.getFirst().paused();
             throw new Refused(
                     Refused.Code.BUSY,
                     "workflow "
                             + id
                             + " ("
                             + running.getFirst().plan().kind()
-                            + ") is running; only one change runs at a time",
-                    "clusterctl workflow watch " + id);
+                            + (paused ? ") is paused" : ") is running")
+                            + "; only one change runs at a time",
+                    paused
+                            ? "clusterctl workflow resume " + id + " (or cancel)"
+                            : "clusterctl workflow watch " + id);
         }
     }
 
@@ -322,10 +353,11 @@ public final class WorkflowRunner implements AutoCloseable {
                         retry,
                         meter,
                         workflow.cancelled(),
-                        () -> workflow.status().slotsPerSecondMax());
+                        () -> workflow.status().slotsPerSecondMax(),
+                        () -> workflow.status().paused());
         try {
             for (int i = status.stepsDone(); i < plan.steps().size(); i++) {
-                context.stopIfCancelled();
+                context.awaitResumed();
                 Step step = plan.steps().get(i);
                 meter.stepStarted(step.text());
                 StepRunner.run(context, step);

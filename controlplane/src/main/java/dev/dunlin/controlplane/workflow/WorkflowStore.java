@@ -66,6 +66,7 @@ public final class WorkflowStore implements Closeable {
     @JsonSubTypes({
         @JsonSubTypes.Type(value = Entry.Started.class, name = "started"),
         @JsonSubTypes.Type(value = Entry.Limited.class, name = "limited"),
+        @JsonSubTypes.Type(value = Entry.Paused.class, name = "paused"),
         @JsonSubTypes.Type(value = Entry.StepDone.class, name = "stepDone"),
         @JsonSubTypes.Type(value = Entry.StateChanged.class, name = "stateChanged"),
     })
@@ -76,6 +77,9 @@ public final class WorkflowStore implements Closeable {
 
         /// Slots move no faster than this from here on; 0 is no limit.
         record Limited(int slotsPerSecondMax, long atMs) implements Entry {}
+
+        /// It was paused, or resumed if `paused` is false.
+        record Paused(boolean paused, long atMs) implements Entry {}
 
         /// Step number `step`, from 0, is done.
         record StepDone(int step, long atMs) implements Entry {}

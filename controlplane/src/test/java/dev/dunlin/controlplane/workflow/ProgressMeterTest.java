@@ -67,4 +67,17 @@ class ProgressMeterTest {
 
         assertThat(published.getLast().stallReason()).isEmpty();
     }
+
+    @Test
+    void givenARateLimit_whenSlotsCouldMoveFaster_thenRateAndEtaFollowTheLimit() {
+        var meter = new ProgressMeter(0, 1, 2_100, published::add);
+        meter.limited(20);
+
+        for (int i = 0; i < 100; i++) {
+            meter.slotMoved(0, MS, 0);
+        }
+
+        assertThat(published.getLast().slotsPerSecond()).isEqualTo(20);
+        assertThat(published.getLast().eta()).extracting(Progress.Eta::seconds).isEqualTo(100.0);
+    }
 }

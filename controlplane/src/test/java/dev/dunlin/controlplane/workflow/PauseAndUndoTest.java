@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow;
+
+import static dev.dunlin.controlplane.workflow.WorkflowFaultTest.at;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dunlin.clusterbus.model.SlotRange;
+import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PauseAndUndoTest {
+    private static final SlotSet MOVED = SlotSet.of(new SlotRange(100, 103));
+    private static final String FIRST = "wf-000001";
+
+    private final FakeCluster cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+    private final FakeNodeClient client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
+
+    @TempDir Path temp;
+
+    private static Workflow move(Harness harness, int port, SlotSet slots) throws Refused {
+        return harness.changes.start(
+                harness.changes.reshard(List.of(), "127.0.0.1:" + port, 0, slots), "", "", 0);
+    }
+
+    /// Pauses the workflow while it migrates the keys of its first slot.
+    private Workflow startAndPause(Harness harness) throws Exception {
+        client.afterMigrate =
+                () ->
+                        assertThatCode(() -> harness.runner.pause(FIRST, true))
+                                .doesNotThrowAnyException();
+        Workflow workflow = move(harness, 7002, MOVED);
+        awaitHeld(workflow);
+        return workflow;
+    }
+
+    private static void awaitHeld(Workflow workflow) throws InterruptedException {
+        var status = workflow.status();
+        while (!status.progress().stallReason().equals("paused")) {
+            long seen = status.cursor();
+            status = workflow.awaitChange(seen, 20_000);
+            assertThat(status.cursor()).as("%s", status).isGreaterThan(seen);
+        }
+    }
+
+    private SlotSet movedTo(int port) {
+        return cluster.at(at(port)).slots.intersect(MOVED);
+    }
+
+    @Test
+    void
+            givenAPausedMigration_whenTheControlPlaneRestarts_thenItStaysPausedWithNoOpenSlotUntilItIsResumed()
+                    throws Exception {
+        try (var harness = new Harness(temp, cluster, client)) {
+            Workflow _ = startAndPause(harness);
+            assertThatThrownBy(() -> harness.changes.failover("127.0.0.1:7001", false))
+                    .hasMessageContaining("is paused");
+        }
+        assertThat(movedTo(7002)).isEqualTo(SlotSet.of(100));
+        assertThat(cluster.verify()).isEmpty();
+
+        try (var harness = new Harness(temp, cluster, client)) {
+            harness.runner.resume();
+            awaitHeld(harness.runner.require(FIRST));
+            assertThat(movedTo(7002)).isEqualTo(SlotSet.of(100));
+
+            assertThat(harness.await(harness.runner.pause(FIRST, false)).state())
+                    .isEqualTo(Workflow.State.SUCCEEDED);
+        }
+        assertThat(movedTo(7002)).isEqualTo(MOVED);
+        assertThat(cluster.verify()).isEmpty();
+    }
+
+    @Test
+    void givenAPausedMigration_whenItIsCancelledAndUndone_thenItsSlotsAreBack() throws Exception {
+        try (var harness = new Harness(temp, cluster, client)) {
+            Workflow _ = startAndPause(harness);
+            var cancelled = harness.await(harness.runner.cancel(FIRST));
+            Plan undo = harness.changes.undo(FIRST);
+            var _ = harness.await(harness.changes.start(undo, "", "", 0));
+
+            assertThat(cancelled.state()).isEqualTo(Workflow.State.CANCELLED);
+            assertThat(cancelled.paused()).isFalse();
+            assertThat(undo.slotsToMove()).isOne();
+            assertThat(undo.warnings()).isEmpty();
+        }
+        assertThat(movedTo(7001)).isEqualTo(MOVED);
+        assertThat(cluster.verify()).isEmpty();
+    }
+
+    @Test
+    void
+            givenAFailoverAndALaterMigration_whenAMigrationIsUndone_thenTheNewPrimaryGetsTheSlotsThatStayed()
+                    throws Exception {
+        try (var harness = new Harness(temp, cluster, client)) {
+            var _ = harness.await(move(harness, 7002, MOVED));
+            var _ = harness.await(move(harness, 7003, SlotSet.of(103)));
+            var failover =
+                    harness.await(
+                            harness.changes.start(
+                                    harness.changes.failover("127.0.0.1:7001", false), "", "", 0));
+
+            Plan undo = harness.changes.undo(FIRST);
+            var _ = harness.await(harness.changes.start(undo, "", "", 0));
+
+            assertThat(undo.warnings()).singleElement().asString().endsWith("slots 103");
+            assertThat(harness.changes.undo(FIRST).steps()).isEmpty();
+            assertThatThrownBy(() -> harness.changes.undo(failover.id()))
+                    .hasMessageContaining("moves no slots");
+        }
+        assertThat(movedTo(7004)).isEqualTo(SlotSet.of(new SlotRange(100, 102)));
+        assertThat(cluster.verify()).isEmpty();
+    }
+}
