@@ -59,7 +59,10 @@ record ConfigurationCommands(NodeConnections connections) {
                 throw new NodeException(
                         node, Reason.MALFORMED, "ACL LIST has a line without rules");
             }
-            users.put(words[1], words[2]);
+            // This flag is the default, but Redis 7.0 prints it only after the rule `reset`.
+            users.put(
+                    words[1],
+                    (words[2] + " ").replace(" sanitize-payload ", " ").replaceFirst(" $", ""));
         }
         return users;
     }
