@@ -33,6 +33,11 @@ public final class ClusterCtl {
         if (args.length == 1 && args[0].equals("--version")) {
             return run(terminal, environment, "version");
         }
+        if (args.length > 0 && args[0].equals("help")) {
+            return args.length == 1
+                    ? run(terminal, environment, "--help")
+                    : run(terminal, environment, args[1], "--help");
+        }
         return Commands.commandLine(new Session(terminal, environment), args).execute(args);
     }
 

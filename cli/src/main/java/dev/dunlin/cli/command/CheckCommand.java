@@ -78,11 +78,7 @@ final class CheckCommand implements Callable<Integer> {
                             .map(finding -> finding.getId())
                             .distinct()
                             .count();
-            text.append("OK     ")
-                    .append(result.getChecksRun() - failed)
-                    .append(" of ")
-                    .append(result.getChecksRun())
-                    .append(" checks found nothing\n");
+
             boolean unhealthy =
                     switch (failOn) {
                         case WARN ->
@@ -94,6 +90,20 @@ final class CheckCommand implements Callable<Integer> {
                         case DEGRADED -> Health.of(result.getFindingsList()) != Health.HEALTHY;
                         case ERROR -> Health.of(result.getFindingsList()) == Health.UNHEALTHY;
                     };
+            text.append(
+                            unhealthy
+                                    ? "FAILED "
+                                            + failed
+                                            + " of "
+                                            + result.getChecksRun()
+                                            + " checks found something; the cluster is "
+                                            + Health.of(result.getFindingsList()).text()
+                                    : "OK     "
+                                            + (result.getChecksRun() - failed)
+                                            + " of "
+                                            + result.getChecksRun()
+                                            + " checks found nothing")
+                    .append('\n');
             session.print(common.output, text.toString(), Document.ofFindings(result, !unhealthy));
             return (unhealthy ? ExitCode.FINDINGS : ExitCode.OK).status();
         }

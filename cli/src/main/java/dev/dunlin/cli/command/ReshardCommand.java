@@ -92,7 +92,8 @@ final class ReshardCommand implements Callable<Integer> {
                 yes.append(" --from ").append(String.join(",", from));
             }
             yes.append(" --to ").append(to);
-            yes.append(slots.isEmpty() ? " --count " + count : " --slots " + slots);
+            yes.append(
+                    slots.isEmpty() ? " --count " + count : " --slots " + slots.replace(" ", ""));
             new ChangeFlow(session, connection, common.output, change).run(plan, yes + " --yes");
             return ExitCode.OK.status();
         }
@@ -104,7 +105,7 @@ final class ReshardCommand implements Callable<Integer> {
         if (text.isEmpty()) {
             return ranges;
         }
-        for (String part : text.split(",", -1)) {
+        for (String part : text.strip().split(" *, *", -1)) {
             int dash = part.indexOf('-');
             try {
                 int first = Integer.parseInt(dash < 0 ? part : part.substring(0, dash));

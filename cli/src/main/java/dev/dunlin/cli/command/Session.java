@@ -86,7 +86,12 @@ public record Session(Terminal terminal, Environment environment) {
                 ExitCode.USAGE,
                 option + " wants HOST:PORT with a port from 1 to 65535, not \"" + text + "\"",
                 "nothing was changed",
-                "clusterctl status " + option + " 127.0.0.1:7000");
+                "clusterctl status "
+                        + option
+                        + " 127.0.0.1:"
+                        + (text.matches("[1-9][0-9]{3,4}")
+                                ? text
+                                : option.equals("--seed") ? "7001" : "7000"));
     }
 
     Path directory(LocalOptions options) {

@@ -110,6 +110,8 @@ class HelpTest {
                     {"status", "--password-file", "missing"},
                     {"status", "--seed", closed, "--password-file", "missing"},
                     {"status", "--seed", closed, "--ask-password"},
+                    {"up", "--set", "requirepass=secret"},
+                    {"up", "--set", "port=1"},
                     {"up", "--port-base", "2147483647"}
                 }) {
             var result = new Cli(temp).with("DUNLIN_SERVER", closed).run(args);
@@ -129,6 +131,13 @@ class HelpTest {
                 .contains("did you mean: --from");
         assertThat(mistake("remove", "a:1")).contains("did you mean: remove-node");
         assertThat(mistake("qqq")).doesNotContain("did you mean");
+    }
+
+    @Test
+    void givenHelpAsACommandOrAPortAsASeed_whenRun_thenTheRightThingIsShown() {
+        assertThat(new Cli(temp).run("help", "backup"))
+                .isEqualTo(new Cli(temp).run("backup", "--help"));
+        assertThat(mistake("status", "--seed", "26004")).contains("--seed 127.0.0.1:26004");
     }
 
     private String mistake(String... args) {

@@ -138,6 +138,7 @@ abstract class LocalClusterContract {
         await("the replica takes over", () -> cluster.roleOf(replica).equals("primary"));
         var unhealthy = cluster.cli().run("check", "--fail-on", "warn");
         assertThat(unhealthy.status()).isEqualTo(ExitCode.FINDINGS.status());
+        assertThat(unhealthy.out().lines().toList().getLast()).startsWith("FAILED ");
 
         cluster.up();
 
@@ -250,6 +251,7 @@ abstract class LocalClusterContract {
         assertThat(busy.err())
                 .contains(id + " (MIGRATE_SLOTS) is running")
                 .contains("next: clusterctl workflow watch " + id);
+        assertThat(cluster.ok("workflow", "list").out()).contains("one\\x0awf-9 \\x1b[2J");
         assertThat(cluster.status().get("openSlots").asInt()).isZero();
         assertThat(cluster.slotsOf(target)).isLessThan(before + 300);
         assertRedisCliAgrees();
@@ -273,6 +275,8 @@ abstract class LocalClusterContract {
                         Integer.toString(slots),
                         "--slots-per-second",
                         Integer.toString(slotsPerSecond),
+                        "--reason",
+                        "one\nwf-9 \u001b[2J",
                         "--yes",
                         "--detach",
                         "-o",
@@ -475,7 +479,15 @@ abstract class LocalClusterContract {
 
         var status = cluster.ok("status", "--seed", seed, "-o", "json");
         assertThat(TestCluster.json(status.out()).get("status").get("nodes")).hasSize(NODES);
-        cluster.ok("reshard", "--seed", seed, "--to", target, "--slots", "0-9,20", "--yes");
+        cluster.ok("reshard", "--seed", seed, "--to", target, "--slots", "0-9, 20", "--yes");
+        assertThat(
+                        cluster.cli()
+                                .run(
+                                        "status",
+                                        "--seed",
+                                        "127.0.0.1:" + cluster.state().controlPort())
+                                .err())
+                .contains("this is not a node", "--server");
 
         for (int slot : new int[] {0, 9, 20}) {
             assertThat(cluster.ownerOf(slot)).isEqualTo(target);

@@ -16,6 +16,13 @@ final class ConnectFailures {
 
     static NodeException explain(HostPort node, Throwable error, boolean tls) {
         String text = rootText(error);
+        if (text.startsWith("Invalid first byte")) {
+            return new NodeException(
+                    node,
+                    Reason.UNREACHABLE,
+                    "this is not a node: the answer is not in the Redis protocol",
+                    "check the port; a control plane is named with --server, not with --seed");
+        }
         var replied = NodeException.replied(node, text);
         return replied.reason() == Reason.DENIED
                 ? replied

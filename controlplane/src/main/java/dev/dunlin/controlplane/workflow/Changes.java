@@ -236,6 +236,15 @@ public final class Changes {
         var byId = new HashMap<NodeId, Double>();
         for (var weight : weights.entrySet()) {
             ClusterNode node = SlotChanges.requirePrimary(require(topology, weight.getKey()));
+            if (!(weight.getValue() >= 0) || weight.getValue().isInfinite()) {
+                throw new Refused(
+                        Refused.Code.INVALID,
+                        "the weight of "
+                                + node.name()
+                                + " must be a number from 0 up, not "
+                                + weight.getValue(),
+                        "clusterctl rebalance --help");
+            }
             byId.put(node.id(), weight.getValue());
         }
         return checked(RebalanceSlots.plan(topology, byId, threshold, skipEmpty), snapshot);
@@ -372,8 +381,20 @@ public final class Changes {
                                 "no node (or more than one) is called "
                                         + name
                                         + "; give HOST:PORT, an id, or the first"
-                                        + " characters of one",
+                                        + " characters of one"
+                                        + withSamePort(topology, name),
                                 "clusterctl status"));
+    }
+
+    /// {@return a suggestion if `name` ends with the port of exactly one node}
+    private static String withSamePort(Topology topology, String name) {
+        String port = name.substring(name.lastIndexOf(':') + 1);
+        List<String> found =
+                topology.nodes().stream()
+                        .map(ClusterNode::name)
+                        .filter(address -> address.endsWith(":" + port))
+                        .toList();
+        return found.size() == 1 ? ". Did you mean " + found.getFirst() + "?" : "";
     }
 
     /// Checks that the nodes can take what a plan sends them, and keeps the plan. {@return it with

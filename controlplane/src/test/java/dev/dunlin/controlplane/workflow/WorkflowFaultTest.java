@@ -203,6 +203,24 @@ class WorkflowFaultTest {
                 .isGreaterThanOrEqualTo(20);
     }
 
+    @Test
+    void givenAPortAsANameOrANegativeWeight_whenPlanned_thenTheRefusalExplainsIt()
+            throws Exception {
+        var cluster = Scenario.MIGRATE.cluster();
+        try (var harness =
+                new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
+            for (String name : List.of("7004", "localhost:7004")) {
+                assertThat(refusal(() -> harness.changes.failover(name, false)))
+                        .hasMessageEndingWith("Did you mean 127.0.0.1:7004?");
+            }
+            assertThat(
+                            refusal(() ->
+                                    harness.changes.rebalance(
+                                            Map.of("127.0.0.1:7001", -1.0), 0, false)))
+                    .hasMessageStartingWith("the weight of 127.0.0.1:7001 must be");
+        }
+    }
+
     private static int firstCall(Fault fault) {
         return 1 + List.of(Fault.values()).indexOf(fault) % STRIDE;
     }
