@@ -46,6 +46,7 @@ import picocli.CommandLine.Option;
             "                                       7001-7006, the control plane on 7000",
             "  clusterctl up --shards 4 --replicas 2 --port-base 7101",
             "  clusterctl up --durability lossless  no failover loses an acknowledged write",
+            "  clusterctl up --set maxmemory=1gb --set appendonly=yes",
             "  clusterctl up --in-process           all nodes in one process",
             "  clusterctl up --ask-password         a new cluster that requires a password",
             "",
@@ -106,6 +107,8 @@ final class UpCommand implements Callable<Integer> {
                     "async, or lossless: no acknowledged write is lost, and the nodes have appendfsync always. Default: async.")
     DurabilityCommand.@Nullable Mode durability;
 
+    @Mixin DirectiveOptions directives = new DirectiveOptions();
+
     UpCommand(Session session) {
         this.session = session;
     }
@@ -119,6 +122,7 @@ final class UpCommand implements Callable<Integer> {
             known.ifPresent(state -> session.requireOurs(common, state));
             known.ifPresent(state -> requireSame(existing, state));
             ClusterState state = known.orElseGet(this::fresh);
+            state = directives.applyTo(state, LocalCluster.hasRunningNode(directory, state));
             NodeLogin login = password.login(session, null);
             var secrets = new ClusterSecrets(directory);
             if (password.isOwn(session.environment())) {

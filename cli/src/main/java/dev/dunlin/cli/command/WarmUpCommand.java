@@ -69,6 +69,7 @@ final class WarmUpCommand implements Callable<Integer> {
                                     true,
                                     directory,
                                     null,
+                                    Map.of(),
                                     List.of(process)));
             return runAll(directory);
         } finally {

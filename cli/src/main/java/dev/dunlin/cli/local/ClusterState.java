@@ -5,8 +5,12 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// What is known about a local cluster, as stored in `cluster.json`.
@@ -19,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param home the root of the copy of Dunlin that made the cluster; null when an older clusterctl
 ///     made it
 /// @param appendfsync that directive of every node, which then also has `appendonly yes`; null for neither
+/// @param directives further directives of every node, by name
 /// @param processes the nodes in order of their ports, and the control plane
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ClusterState(
@@ -32,12 +37,16 @@ public record ClusterState(
         boolean created,
         @Nullable Path home,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String appendfsync,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> directives,
         List<ManagedProcess> processes) {
     /// The version of the format that is written now.
     public static final int VERSION = 1;
 
-    /// Copies the list.
+    /// Copies the collections. A file without directives gives null for them.
     public ClusterState {
+        directives =
+                Collections.unmodifiableMap(
+                        new TreeMap<>(Objects.requireNonNullElse(directives, Map.of())));
         processes = List.copyOf(processes);
     }
 
@@ -97,6 +106,7 @@ public record ClusterState(
                 created,
                 home,
                 appendfsync,
+                directives,
                 changed);
     }
 
@@ -113,6 +123,7 @@ public record ClusterState(
                 created,
                 maker,
                 appendfsync,
+                directives,
                 processes);
     }
 
@@ -128,6 +139,7 @@ public record ClusterState(
                 true,
                 home,
                 appendfsync,
+                directives,
                 processes);
     }
 
@@ -144,6 +156,24 @@ public record ClusterState(
                 created,
                 home,
                 policy,
+                directives,
+                processes);
+    }
+
+    /// {@return the same cluster, whose nodes start with these directives}
+    public ClusterState withDirectives(Map<String, String> changed) {
+        return new ClusterState(
+                version,
+                shards,
+                replicas,
+                portBase,
+                controlPort,
+                nodeTimeoutMs,
+                inProcess,
+                created,
+                home,
+                appendfsync,
+                changed,
                 processes);
     }
 }

@@ -122,6 +122,7 @@ public final class LocalCluster {
                 false,
                 null,
                 null,
+                Map.of(),
                 processes);
     }
 
@@ -245,6 +246,7 @@ public final class LocalCluster {
                 new ArrayList<>(
                         launcher.command(
                                 process.port(), process.ports(), data, state.nodeTimeoutMs()));
+        state.directives().forEach((name, value) -> command.addAll(List.of("--" + name, value)));
         if (state.appendfsync() != null) {
             command.addAll(List.of("--appendonly", "yes", "--appendfsync", state.appendfsync()));
         }
@@ -429,6 +431,11 @@ public final class LocalCluster {
 
     private static List<String> names(List<ManagedProcess> processes) {
         return processes.stream().map(ManagedProcess::name).toList();
+    }
+
+    /// {@return whether a node of the cluster in this directory runs}
+    public static boolean hasRunningNode(ClusterDirectory directory, ClusterState state) {
+        return state.nodeProcesses().stream().anyMatch(new Processes(directory.path())::isRunning);
     }
 
     /// {@return whether this process runs}

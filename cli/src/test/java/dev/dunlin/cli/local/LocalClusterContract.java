@@ -113,8 +113,17 @@ abstract class LocalClusterContract {
 
         cluster.ok("down");
         assertThat(cluster.cli().run("status").status()).isEqualTo(ExitCode.UNREACHABLE.status());
-        cluster.up();
+        cluster.ok("up", "--set", "slowlog-max-len=77");
 
+        assertThat(
+                        cluster.ok("call", "CONFIG", "GET", "slowlog-max-len")
+                                .out()
+                                .lines()
+                                .filter("  2) 77"::equals))
+                .hasSize(NODES);
+        assertThat(cluster.state().directives()).containsOnlyKeys("slowlog-max-len");
+        assertThat(cluster.cli().run("up", "--unset", "slowlog-max-len").status())
+                .isEqualTo(ExitCode.PRECONDITION.status());
         assertThat(topology()).isEqualTo(before);
         assertThat(cluster.ok("up").err()).as("nothing to start").isEmpty();
     }
