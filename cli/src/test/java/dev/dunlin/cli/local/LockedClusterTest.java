@@ -199,11 +199,13 @@ class LockedClusterTest {
 
     private void usersWithOtherRightsDoWhatTheManualSays() throws IOException {
         cluster.callAll(
-                "ACL SETUSER controlplane +config|get\nACL SETUSER looker on >"
+                "ACL SETUSER controlplane +config|get -acl|list -function|list\nACL SETUSER looker on >"
                         + PLANTED
                         + "new +info +cluster|nodes +cluster|info");
         String plain = "127.0.0.1:" + node(1).plainPort();
         run(direct("new"), 0, "status --user looker --seed " + plain);
+        assertThat(run(direct("new"), 0, "check --user looker --seed " + plain))
+                .contains("CONFIGURATION_UNKNOWN");
         run(direct("new"), 0, reshard(plain) + " --seed " + plain);
         assertHasTheKeys(node(1));
     }
