@@ -47,13 +47,7 @@ record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
         }
         var steps = new ArrayList<>(plan.steps());
         steps.addFirst(new Step.CopyConfiguration(node.member(), kinds, Item.text(missing)));
-        return Plan.of(
-                plan.kind(),
-                plan.fingerprint(),
-                steps,
-                plan.shards(),
-                plan.warnings(),
-                plan.keysToMove());
+        return plan.withSteps(steps);
     }
 
     /// {@return a warning for each member that gets slots and lacks users or libraries of their source}

@@ -35,7 +35,7 @@ final class LosslessPlans {
                                     ShardRef.of(snapshot.topology(), primary.id()),
                                     shard.primary().name()));
                 }
-                return with(plan, steps);
+                return plan.withSteps(steps);
             }
         }
         var model =
@@ -45,7 +45,7 @@ final class LosslessPlans {
         if (model.isPresent() && plan.moves().isEmpty()) {
             steps.addAll(switchOn(List.of(node.member()), model.get()));
         }
-        return with(plan, steps);
+        return plan.withSteps(steps);
     }
 
     /// {@return the plan, in which a shard without slots is switched on before it gets those of a lossless shard}
@@ -93,7 +93,7 @@ final class LosslessPlans {
             }
             steps.add(step);
         }
-        return with(plan, steps);
+        return plan.withSteps(steps);
     }
 
     /// Throws [Refused] if a lossless shard cannot do without `node`.
@@ -165,15 +165,5 @@ final class LosslessPlans {
 
     private static Optional<ShardDurability> shard(ClusterSnapshot snapshot, NodeId node) {
         return snapshot.topology().node(node).map(found -> ShardDurability.of(snapshot, found));
-    }
-
-    private static Plan with(Plan plan, List<Step> steps) {
-        return Plan.of(
-                plan.kind(),
-                plan.fingerprint(),
-                steps,
-                plan.shards(),
-                plan.warnings(),
-                plan.keysToMove());
     }
 }

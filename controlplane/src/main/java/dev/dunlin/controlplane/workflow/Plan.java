@@ -57,6 +57,11 @@ public record Plan(
         return new Plan(kind, fingerprint, steps, shards, warnings, keysToMove, hash);
     }
 
+    /// {@return the same plan with other steps, and so with another hash}
+    Plan withSteps(List<Step> changed) {
+        return of(kind, fingerprint, changed, shards, warnings, keysToMove);
+    }
+
     /// {@return its name, which follows from the hash}
     public String id() {
         return "plan-" + hash;
