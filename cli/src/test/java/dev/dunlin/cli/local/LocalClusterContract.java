@@ -412,6 +412,7 @@ abstract class LocalClusterContract {
                 .containsExactly(owner, cluster.replicaOf(owner));
 
         String added = cluster.addNode();
+        assertThat(cluster.slotsOf(added)).isZero();
         cluster.ok("reshard", "--to", added, "--slots", place.get("slot").asText(), "--yes");
 
         try {
