@@ -43,7 +43,7 @@ public final class SharedSettings {
         return OF_APPLICATIONS.contains(name);
     }
 
-    /// {@return whether a new node keeps its own value} It keeps a memory limit, which fits its machine, and it never becomes less durable.
+    /// {@return whether a new node keeps its own value} It keeps a memory limit, which fits its machine, and persistence is never turned off.
     static boolean keepsOwn(String name, String own, String others) {
         return switch (name) {
             case "maxmemory" -> !own.equals("0");

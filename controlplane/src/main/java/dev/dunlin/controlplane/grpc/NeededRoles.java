@@ -46,7 +46,7 @@ final class NeededRoles {
         };
     }
 
-    /// {@return who may start, cancel, limit, pause, resume and retry a workflow of this kind}
+    /// {@return who may start, cancel, limit, pause, resume and retry a workflow with this `kind`}
     static Role toSteer(Plan.Kind kind) {
         return switch (kind) {
             case REBALANCE_SLOTS, MIGRATE_SLOTS, FAILOVER -> Role.OPERATOR;
