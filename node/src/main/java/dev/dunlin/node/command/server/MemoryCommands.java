@@ -8,7 +8,6 @@ import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -16,14 +15,10 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.docs.HelpText;
+import dev.dunlin.node.command.support.KeyMemory;
 import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.TimedHash;
-import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.observe.MemoryReport;
-import dev.dunlin.node.offheap.Allocator;
-import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.NodeChain;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;
@@ -33,11 +28,6 @@ import java.util.List;
 ///
 /// Thread: handlers run on the node's loop and never block.
 public final class MemoryCommands {
-    private static final long SAMPLES_DEFAULT = 5;
-
-    /// A key's share of the hash table that finds it: a 4-byte reference, in chains that are three quarters full.
-    private static final long INDEX_BYTES_PER_ENTRY = 5;
-
     private MemoryCommands() {}
 
     /// {@return the family's rows, fresh for each node because a row counts its calls}
@@ -81,7 +71,7 @@ public final class MemoryCommands {
     }
 
     private static void usage(CommandContext ctx, Args args, ReplyWriter reply) {
-        long samples = SAMPLES_DEFAULT;
+        long samples = KeyMemory.SAMPLES_DEFAULT;
         for (int i = 3; i < args.count(); i += 2) {
             if (!args.is(i, "samples") || i + 1 >= args.count()) {
                 throw new CommandException(RespError.SYNTAX);
@@ -96,68 +86,7 @@ public final class MemoryCommands {
             reply.nil();
             return;
         }
-        reply.integer(bytes(ctx, ref, samples == 0 ? Long.MAX_VALUE : samples));
-    }
-
-    private static long bytes(CommandContext ctx, int ref, long samples) {
-        Allocator allocator = ctx.keyspace().allocator();
-        long bytes = allocator.capacity(ref) + INDEX_BYTES_PER_ENTRY;
-        long entry = ctx.entry(ref);
-        return bytes
-                + switch (Entry.kind(entry)) {
-                    case ValueKind.HASH_TABLE, ValueKind.SET_TABLE, ValueKind.VECTOR_SET ->
-                            tableBytes(ctx, entry, samples);
-                    case ValueKind.HASH_TABLE_TIMED ->
-                            tableBytes(ctx, entry, samples)
-                                    + ctx.keyspace().fieldHeaps().bytes(TimedHash.heap(entry));
-                    case ValueKind.ZSET_TREE ->
-                            tableBytes(ctx, entry, samples)
-                                    + ctx.keyspace()
-                                            .scores()
-                                            .treeBytes(
-                                                    Memory.getInt(
-                                                            Entry.value(entry) + Integer.BYTES));
-                    case ValueKind.LIST_QUICKLIST -> chainBytes(ctx, entry, samples);
-                    case ValueKind.STREAM -> ctx.values().streams().open(ref).memoryBytes();
-                    default -> 0;
-                };
-    }
-
-    /// {@return the size of a value's own chain of nodes in bytes, estimated from the first of them}
-    private static long chainBytes(CommandContext ctx, long entry, long samples) {
-        long header = Entry.value(entry);
-        long sampled = 0;
-        long bytes = 0;
-        for (int node = NodeChain.first(header);
-                node != Allocator.NULL && sampled < samples;
-                node = ctx.keyspace().chains().next(node)) {
-            bytes += ctx.keyspace().allocator().capacity(node);
-            sampled++;
-        }
-        return sampled == 0 ? 0 : bytes * NodeChain.nodes(header) / sampled;
-    }
-
-    /// {@return the size of a value's own table in bytes, estimated from some of its elements}
-    private static long tableBytes(CommandContext ctx, long entry, long samples) {
-        Allocator allocator = ctx.keyspace().allocator();
-        int table = Memory.getInt(Entry.value(entry));
-        long[] sampled = {0, 0};
-        long cursor = 0;
-        do {
-            cursor =
-                    ctx.keyspace()
-                            .index()
-                            .scan(
-                                    table,
-                                    cursor,
-                                    pair -> {
-                                        sampled[0]++;
-                                        sampled[1] += allocator.capacity(pair);
-                                    });
-        } while (cursor != 0 && sampled[0] < samples);
-        long pairs = ctx.keyspace().index().size(table);
-        long mean = sampled[0] == 0 ? 0 : sampled[1] / sampled[0];
-        return pairs * (mean + INDEX_BYTES_PER_ENTRY);
+        reply.integer(KeyMemory.bytes(ctx, ref, samples == 0 ? Long.MAX_VALUE : samples));
     }
 
     private static void stats(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -187,7 +116,10 @@ public final class MemoryCommands {
         for (Database database : databases) {
             reply.bulk("db." + database.number());
             reply.map(3);
-            field(reply, "overhead.hashtable.main", database.size() * INDEX_BYTES_PER_ENTRY);
+            field(
+                    reply,
+                    "overhead.hashtable.main",
+                    database.size() * KeyMemory.INDEX_BYTES_PER_ENTRY);
             field(
                     reply,
                     "overhead.hashtable.expires",
