@@ -83,4 +83,10 @@ public record ClusterView(
                 .findFirst()
                 .orElse(null);
     }
+
+    /// {@return the slots of this node if it is a primary, else those of its primary}
+    public SlotSet myShardSlots() {
+        NodeView primary = myPrimary();
+        return (primary == null ? me() : primary).slots();
+    }
 }

@@ -57,7 +57,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         void emptyDatabase();
 
         /// This replica was told to take over, and waits until it has everything that its primary wrote.
-        void takingOver();
+        void takingOver(ClusterCommand.FailoverMode mode);
 
         void pauseWrites(long untilMs);
 
@@ -198,8 +198,8 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         if (!(result instanceof CommandResult.Ok)) {
             return result;
         }
-        if (command instanceof ClusterCommand.Failover) {
-            orders.takingOver();
+        if (command instanceof ClusterCommand.Failover(var mode)) {
+            orders.takingOver(mode);
         } else if (command instanceof ClusterCommand.SetSlotMigrating(int slot, String _)) {
             moves.put(slot, ++lastMove);
         }

@@ -100,7 +100,7 @@ final class CommandLogs {
     }
 
     /// {@return the size of the request if it came as an array, as those of all client libraries do}
-    private static long requestBytes(Args args) {
+    static long requestBytes(Args args) {
         long bytes = 3L + Decimal.length(args.count());
         for (int i = 0; i < args.count(); i++) {
             bytes += 5L + Decimal.length(args.bytes(i)) + args.bytes(i);

@@ -108,6 +108,7 @@ public final class CommandRunner {
                         ctx.services().settings(),
                         ctx.services().observation(),
                         System::nanoTime,
+                        new Args(index, slotted),
                         new Args(index, slotted));
         this.removals = new Removals(ctx, log);
         ctx.runner(this);

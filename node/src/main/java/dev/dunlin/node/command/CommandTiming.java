@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// clock  |              |     |          |
 /// ```
 ///
-/// It also tells [CommandLogs] of commands that have moved many bytes, because it needs that number anyway.
+/// It also passes times and bytes on to [CommandLogs] and [CommandLoad]. While HOTKEYS is active, every command is timed alone.
 ///
 /// Commands that run outside of a batch, such as those of a primary, are not timed.
 ///
@@ -40,6 +40,7 @@ public final class CommandTiming {
     private final Observation observation;
     private final LongSupplier clockNs;
     private final CommandLogs logs;
+    private final CommandLoad load;
     private final Command[] group = new Command[GROUP_MAX];
     private final Args heaviest;
 
@@ -57,11 +58,18 @@ public final class CommandTiming {
     private boolean tracking;
 
     /// @param heaviest used only by this class, for the arguments of the command in a group that moved the most bytes
-    CommandTiming(Settings settings, Observation observation, LongSupplier clockNs, Args heaviest) {
+    /// @param spare used only by [CommandLoad]
+    CommandTiming(
+            Settings settings,
+            Observation observation,
+            LongSupplier clockNs,
+            Args heaviest,
+            Args spare) {
         this.settings = settings;
         this.observation = observation;
         this.clockNs = clockNs;
         this.logs = new CommandLogs(settings, observation);
+        this.load = new CommandLoad(observation, GROUP_MAX, spare);
         this.heaviest = heaviest;
     }
 
@@ -74,11 +82,13 @@ public final class CommandTiming {
         if (settingsSeen != settings.changes()) {
             readSettings();
         }
+        load.refresh();
     }
 
     private void readSettings() {
         settingsSeen = settings.changes();
         logs.readSettings();
+        load.readSettings(settings);
         long slowUs = settings.get(Directives.SLOWLOG_SLOWER_THAN);
         long latencyMs = settings.get(Directives.LATENCY_MONITOR_THRESHOLD);
         latencyNs = latencyMs == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(latencyMs);
@@ -109,7 +119,7 @@ public final class CommandTiming {
     }
 
     private boolean sharesClock(Command command, boolean alone) {
-        return command.isShort() && !alone && !exact;
+        return command.isShort() && !alone && !exact && !load.countsKeys();
     }
 
     /// Called when a command has ended.
@@ -141,7 +151,13 @@ public final class CommandTiming {
                 observation.loop().commandsRan(spentNs);
             }
             note(client, command, args, spentNs, unixMs);
+            load.add(client, command, args, spentNs, reply.bytesSince(mark));
+            // The command may have been one that turns counting on or off.
+            load.refresh();
             return;
+        }
+        if (load.countsSlots()) {
+            load.addToGroup(command, args, reply.bytesSince(mark));
         }
         group[grouped++] = command;
         if (bytes > heaviestBytes) {
@@ -162,6 +178,7 @@ public final class CommandTiming {
         long now = clockNs.getAsLong();
         long spentNs = Math.max(0, now - markNs);
         long eachNs = spentNs / grouped;
+        load.groupEnded(eachNs);
         observation.loop().commandsRan(spentNs);
         // A pipeline often repeats one command, which is then counted in one step.
         for (int first = 0, next = 1; first < grouped; next++) {

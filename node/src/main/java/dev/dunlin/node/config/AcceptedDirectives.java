@@ -91,12 +91,11 @@ final class AcceptedDirectives {
         replication.mutable("dual-channel-replication-enabled", yesNo(), false);
         replication.mutable("replica-full-sync-buffer-limit", hugeMemory(), 0L);
 
-        var cluster = new Topic("a node decides by itself when migrated slots change their owner, exits when it cannot save nodes.conf, and counts only the keys of its slots");
+        var cluster = new Topic("a node decides by itself when migrated slots change their owner, exits when it cannot save nodes.conf, and does not sample commands");
         cluster.mutable("slot-migration-max-failover-repl-bytes", longInteger(-1, LONG_MAX), 0L);
         cluster.mutable("cluster-slot-migration-handoff-max-lag-bytes", hugeMemory(), 1L << 20);
         cluster.mutable("cluster-slot-migration-write-pause-timeout", longInteger(0, LONG_MAX), 10_000L);
         cluster.mutable("cluster-config-save-behavior", oneOf("sync", "best-effort"), "sync");
-        cluster.mutable("cluster-slot-stats-enabled", yesNo(), false);
         cluster.mutable("cluster-compatibility-sample-ratio", integer(0, 100), 0);
 
         var missing = new Topic("a node has no arrays, no idempotent XADD and no histograms of the memory of keys");

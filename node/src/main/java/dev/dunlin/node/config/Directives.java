@@ -241,6 +241,8 @@ public final class Directives {
             "number of databases of a cluster node; all nodes should have the same number. As in Valkey");
     public static final Setting<Integer> CLUSTER_SLOT_MIGRATION_LOG_MAX_LEN = CLUSTER.mutable("cluster-slot-migration-log-max-len", integer(0, MAX), 1000,
             "finished slot migrations that CLUSTER GETSLOTMIGRATIONS still lists. As in Valkey");
+    public static final Setting<List<String>> CLUSTER_SLOT_STATS = CLUSTER.mutable("cluster-slot-stats-enabled", SpecialTypes.slotMetrics(), List.of(),
+            "what CLUSTER SLOT-STATS reports besides the number of keys: CPU time, network bytes, memory. `yes` is all three");
     public static final Setting<String> CLUSTER_CONFIG_FILE = CLUSTER.fixed("cluster-config-file", text(), "nodes.conf",
             "file with the node's identity and what it knows of the cluster; the node alone writes it");
     public static final Setting<Long> CLUSTER_NODE_TIMEOUT = CLUSTER.mutable("cluster-node-timeout", longInteger(0, Long.MAX_VALUE), 15000L,

@@ -27,6 +27,7 @@ final class SpecialTypes {
                     "unixsocket",
                     "config-file");
 
+    private static final List<String> SLOT_METRICS = List.of("cpu", "net", "mem");
     private static final List<String> SHUTDOWN_OPTIONS =
             List.of("default", "save", "nosave", "now", "force", "failover");
 
@@ -362,6 +363,45 @@ final class SpecialTypes {
             @Override
             public String format(List<String> value) {
                 return value.isEmpty() ? "default" : String.join(" ", value);
+            }
+
+            @Override
+            public boolean splitsWords() {
+                return true;
+            }
+        };
+    }
+
+    /// `cluster-slot-stats-enabled`: some of `cpu`, `net` and `mem`, in this order.
+    static SettingType<List<String>> slotMetrics() {
+        return new SettingType<>() {
+            @Override
+            public List<String> parse(List<String> words) {
+                List<String> given =
+                        words.stream().map(word -> word.toLowerCase(Locale.ROOT)).toList();
+                if (given.isEmpty()
+                        || !given.stream()
+                                .allMatch(word ->
+                                        word.matches("no|yes") || SLOT_METRICS.contains(word))) {
+                    throw new IllegalArgumentException(
+                            "argument(s) must be one of the following: no, yes, "
+                                    + String.join(", ", SLOT_METRICS));
+                }
+                return SLOT_METRICS.stream()
+                        .filter(metric -> given.contains(metric) || given.contains("yes"))
+                        .toList();
+            }
+
+            @Override
+            public String allowed() {
+                return "`no`, `yes`, or some of `cpu`, `net`, `mem`";
+            }
+
+            @Override
+            public String format(List<String> value) {
+                return value.isEmpty()
+                        ? "no"
+                        : value.equals(SLOT_METRICS) ? "yes" : String.join(" ", value);
             }
 
             @Override

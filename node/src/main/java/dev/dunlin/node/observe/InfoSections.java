@@ -59,7 +59,9 @@ public final class InfoSections {
         text.field("cluster_enabled", membership != null);
         if (membership != null) {
             text.field("cluster_lease_waits", membership.leaseWaits())
-                    .field("cluster_lease_wait_max_ms", membership.longestLeaseWaitMs());
+                    .field("cluster_lease_wait_max_ms", membership.longestLeaseWaitMs())
+                    .field("announced_location", membership.location());
+            membership.promotion().forEach(text::field);
             DurabilityFacts durability = membership.durability();
             if (durability != null) {
                 durability.fields().forEach(text::field);

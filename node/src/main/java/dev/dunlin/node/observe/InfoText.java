@@ -27,8 +27,11 @@ public final class InfoText {
         return this;
     }
 
+    /// Control characters become spaces, because a value may be an operator's text and must stay on its line.
     InfoText field(String name, String value) {
-        text.append(name).append(':').append(value).append(LINE_END);
+        text.append(name).append(':');
+        value.chars().forEach(c -> text.append(c < ' ' ? ' ' : (char) c));
+        text.append(LINE_END);
         return this;
     }
 

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
+import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.heap.HeapAccount;
 import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// What a node records about itself: when it was started, how busy it is, what was slow.
 ///
@@ -25,6 +27,9 @@ public final class Observation {
     private final Map<CommandLog.Kind, CommandLog> logs = new EnumMap<>(CommandLog.Kind.class);
     private final LatencyMonitor latency = new LatencyMonitor();
     private final LoopStats loop = new LoopStats();
+    private final SlotCounters slotCounters = new SlotCounters();
+    private final Promotions promotions = new Promotions();
+    private @Nullable HotKeySession hotKeys;
     private long peakBytes;
     private long startupBytes = -1;
 
@@ -44,6 +49,10 @@ public final class Observation {
     /// Samples the memory in use, and counters that only rise. Called at each tick.
     public void sample(
             long steadyMs, long commandsSoFar, long bytesReceived, long bytesSent, long usedBytes) {
+        slotCounters.tick(steadyMs);
+        if (hotKeys != null) {
+            hotKeys.tick(steadyMs);
+        }
         commands.sample(commandsSoFar, steadyMs);
         received.sample(bytesReceived, steadyMs);
         sent.sample(bytesSent, steadyMs);
@@ -68,6 +77,7 @@ public final class Observation {
     public void reset(long usedBytes) {
         peakBytes = usedBytes;
         loop.reset();
+        slotCounters.reset(SlotSet.ALL);
     }
 
     /// {@return 40 hexadecimal digits, different at each start}
@@ -88,6 +98,23 @@ public final class Observation {
     /// {@return how busy the node's loop is}
     public LoopStats loop() {
         return loop;
+    }
+
+    public Promotions promotions() {
+        return promotions;
+    }
+
+    public SlotCounters slotCounters() {
+        return slotCounters;
+    }
+
+    /// {@return the latest session of HOTKEYS, which may have stopped; null if there is none}
+    public @Nullable HotKeySession hotKeys() {
+        return hotKeys;
+    }
+
+    public void hotKeys(@Nullable HotKeySession session) {
+        hotKeys = session;
     }
 
     public long startMs() {

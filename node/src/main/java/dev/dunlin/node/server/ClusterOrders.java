@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.HistoryStamp;
@@ -16,6 +17,8 @@ import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.migration.SlotMigrator;
+import dev.dunlin.node.observe.Observation;
+import dev.dunlin.node.observe.Promotions;
 import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.LinkState;
@@ -48,6 +51,7 @@ final class ClusterOrders implements ClusterMember.Orders {
     private final NodeGuards guards;
     private final PubSub pubSub;
     private final Tracking tracking;
+    private final Observation observation;
     private final SlotMigrator slotMigrator;
     private final Runnable flush;
     private final Runnable retryHeld;
@@ -74,6 +78,7 @@ final class ClusterOrders implements ClusterMember.Orders {
             NodeGuards guards,
             PubSub pubSub,
             Tracking tracking,
+            Observation observation,
             SlotMigrator slotMigrator,
             Runnable flush,
             Runnable retryHeld,
@@ -85,6 +90,7 @@ final class ClusterOrders implements ClusterMember.Orders {
         this.guards = guards;
         this.pubSub = pubSub;
         this.tracking = tracking;
+        this.observation = observation;
         this.slotMigrator = slotMigrator;
         this.flush = flush;
         this.retryHeld = retryHeld;
@@ -205,9 +211,9 @@ final class ClusterOrders implements ClusterMember.Orders {
 
     @SuppressWarnings("ReferenceEquality") // Consecutive views share what did not change.
     private void slotsChanged(ClusterView latest) {
-        NodeView source = latest.myPrimary();
-        SlotSet slots = (source == null ? latest.me() : source).slots();
+        SlotSet slots = latest.myShardSlots();
         if (slots != served) {
+            observation.slotCounters().reset(served.minus(slots));
             served = slots;
             pubSub.keepShardChannels(slots::contains);
             // A client that has read a key gets invalidations from the key's new owner, after it
@@ -234,7 +240,28 @@ final class ClusterOrders implements ClusterMember.Orders {
     @Override
     public void becomePrimary(HistoryStamp stamp) {
         LOG.info("promoted by the cluster offset={}", replication.log().offset());
+        notePromotion();
         beginHistory(stamp);
+    }
+
+    private void notePromotion() {
+        ClusterMember joined = member;
+        // CLUSTER RESET also makes a primary of a replica, but it forgets the other nodes.
+        NodeView former =
+                joined == null || primary == null ? null : joined.bus().view().nodes().get(primary);
+        if (former != null) {
+            observation
+                    .promotions()
+                    .promoted(
+                            former.id(),
+                            former.flags().isFailed(),
+                            switch (link()) {
+                                case UP -> replication.linkHeardMs();
+                                case DOWN -> replication.linkDownSinceMs();
+                                case NO_DATA, NEVER_SYNCED -> -1;
+                            },
+                            loop.steadyMs());
+        }
     }
 
     @Override
@@ -253,7 +280,14 @@ final class ClusterOrders implements ClusterMember.Orders {
     }
 
     @Override
-    public void takingOver() {
+    public void takingOver(ClusterCommand.FailoverMode mode) {
+        observation
+                .promotions()
+                .requested(
+                        mode == ClusterCommand.FailoverMode.COORDINATED
+                                ? Promotions.Cause.PLANNED
+                                : Promotions.Cause.FORCED,
+                        loop.steadyMs());
         reportUntil(loop.steadyMs() + TAKING_OVER_MS_MAX);
     }
 

@@ -27,6 +27,7 @@ import dev.dunlin.node.command.server.CommandCommands;
 import dev.dunlin.node.command.server.ConfigCommands;
 import dev.dunlin.node.command.server.DatabaseCommands;
 import dev.dunlin.node.command.server.DebugCommands;
+import dev.dunlin.node.command.server.HotKeyCommands;
 import dev.dunlin.node.command.server.InfoCommands;
 import dev.dunlin.node.command.server.LatencyCommands;
 import dev.dunlin.node.command.server.MemoryCommands;
@@ -97,6 +98,7 @@ public final class Families {
                 FailoverCommands.table(),
                 SlowlogCommands.table(),
                 LatencyCommands.table(),
+                HotKeyCommands.table(),
                 ModuleCommands.table(),
                 MemoryCommands.table(),
                 ConfigCommands.table(),

@@ -368,6 +368,7 @@ final class NodeParts {
                 guards,
                 pubSub,
                 tracking,
+                observation,
                 slotMigrator,
                 dataSet::flush,
                 this::retryHeld,

@@ -44,6 +44,18 @@ class CompatibilityTest {
                             "cluster|durability",
                             "only in Dunlin; see [lossless mode](guarantees.md#lossless-mode)"),
                     Map.entry(
+                            "cluster|slot-load",
+                            "only in Dunlin; see [load](operations.md#find-hot-slots-and-keys)"),
+                    Map.entry(
+                            "cluster|slot-stats",
+                            "`memory-bytes` is estimated from a sample of keys, and can be turned on at run time; bytes sent to replicas are not counted"),
+                    Map.entry(
+                            "hotkeys",
+                            "keys are cut at 1,024 bytes; INFO has no `Hotkeys` section"),
+                    Map.entry(
+                            "storedconfig",
+                            "only in Dunlin; see [stored configuration](operations.md#change-settings-users-and-functions)"),
+                    Map.entry(
                             "cluster|migrateslots",
                             "only to Dunlin nodes; keys that have arrived count in `DBSIZE` and `SCAN` of the target before the migration ends"),
                     Map.entry(
@@ -122,7 +134,7 @@ class CompatibilityTest {
         var more = new TreeSet<>(ours);
         more.removeAll(theirs);
         // These are Dunlin's own, and have notes.
-        more.removeIf(name -> name.endsWith("|durability"));
+        more.removeIf(name -> name.matches(".*[|]durability|cluster[|]slot-load|storedconfig.*"));
         var ofModules = new TreeSet<>(more);
         ofModules.removeIf(name -> name.indexOf('.') < 0 && name.charAt(0) != 'v');
         more.removeAll(ofModules);

@@ -53,6 +53,8 @@ final class CommandShapes {
             cf.reserve NEW I [ BUCKETSIZE I ] [ MAXITERATIONS I ] [ EXPANSION I ]
             client|capa { S }
             client|durability ON|OFF
+            cluster|slot-load [ MEMORY ]
+            hotkeys|start METRICS 2 CPU NET [ COUNT I ] [ DURATION I ] [ SAMPLE I ] [ SLOTS # { I } ]
             client|import-source OFF|S
             client|kill { id 999999999 }
             client|no-touch ON|OFF

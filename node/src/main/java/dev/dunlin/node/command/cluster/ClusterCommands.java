@@ -13,7 +13,6 @@ import static dev.dunlin.node.command.args.Flag.WRITE;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.ClusterCommand.FailoverMode;
 import dev.dunlin.clusterbus.engine.CommandResult;
-import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.model.Slot;
@@ -99,7 +98,8 @@ public final class ClusterCommands {
         sub("setslot",               -4, ClusterCommands::setSlot,             NO_ASYNC_LOADING, ADMIN, STALE),
         sub("shards",                 2, ClusterCommands::shards,              LOADING, STALE),
         sub("slaves",                 3, ClusterCommands::replicas,            ADMIN, STALE),
-        sub("slot-stats",            -4, ClusterCommands::slotStats,           LOADING, STALE),
+        sub("slot-load",             -2, SlotStats::slotLoad,                  ADMIN, STALE),
+        sub("slot-stats",            -4, SlotStats::slotStats,                 LOADING, STALE),
         sub("slots",                  2, ClusterCommands::slots,               LOADING, STALE),
         sub("syncslots",             -3, SlotMigrationCommands::syncSlots,     NO_ASYNC_LOADING, ADMIN, STALE));
     }
@@ -218,15 +218,6 @@ public final class ClusterCommands {
         member(ctx);
         int slot = args.intAt(2, 0, Slot.COUNT - 1, INVALID_SLOT_SHORT);
         reply.integer(ctx.database().slotSize(slot));
-    }
-
-    private static void slotStats(CommandContext ctx, Args args, ReplyWriter reply) {
-        ClusterView view = member(ctx).view();
-        NodeView primary = view.isPrimary() ? view.me() : view.myPrimary();
-        new SlotStats(
-                        slot -> primary != null && primary.equals(view.ownerOf(slot)),
-                        ctx.keyspace()::slotSize)
-                .write(args, reply);
     }
 
     private static void getKeysInSlot(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -329,7 +329,9 @@ public final class NodeFacts implements InfoFacts {
                 ? new Membership(
                         waits.count(),
                         waits.longestMs(ctx.steadyMs()),
-                        services.cluster() == null ? null : services.inSync().facts())
+                        services.cluster() == null ? null : services.inSync().facts(),
+                        settings.get(Directives.CLUSTER_ANNOUNCE_LOCATION),
+                        services.observation().promotions().fields(ctx.steadyMs()))
                 : null;
     }
 

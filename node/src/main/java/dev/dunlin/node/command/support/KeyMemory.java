@@ -3,6 +3,7 @@ package dev.dunlin.node.command.support;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.TimedHash;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
@@ -81,5 +82,33 @@ public final class KeyMemory {
         long pairs = ctx.keyspace().index().size(table);
         long mean = sampled[0] == 0 ? 0 : sampled[1] / sampled[0];
         return pairs * (mean + INDEX_BYTES_PER_ENTRY);
+    }
+
+    /// {@return the bytes of a slot in all databases, estimated from so many of its keys in each}
+    public static long ofSlot(CommandContext ctx, int slot, int keysMax) {
+        long bytes = 0;
+        for (int i = 0; i < ctx.keyspace().databases(); i++) {
+            bytes += ofSlot(ctx, ctx.keyspace().database(i), slot, keysMax);
+        }
+        return bytes;
+    }
+
+    private static long ofSlot(CommandContext ctx, Database database, int slot, int keysMax) {
+        if (database.slotSize(slot) == 0) {
+            return 0;
+        }
+        long[] sampled = {0, 0};
+        long cursor = 0;
+        do {
+            cursor =
+                    database.scan(
+                            slot,
+                            cursor,
+                            ref -> {
+                                sampled[0]++;
+                                sampled[1] += bytes(ctx, ref, SAMPLES_DEFAULT);
+                            });
+        } while (cursor != 0 && sampled[0] < keysMax);
+        return Math.round((double) sampled[1] * database.slotSize(slot) / sampled[0]);
     }
 }

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.observe;
+
+import dev.dunlin.clusterbus.model.NodeId;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Remembers why and when this node was last promoted, so that a control plane can record the failover afterwards.
+///
+/// Thread: owned by the node's loop.
+public final class Promotions {
+    /// A failover that was requested is given up after five seconds. The keepers of a lossless shard may take some more.
+    private static final long REQUEST_LASTS_MS = 10_000;
+
+    /// Why a replica was promoted.
+    public enum Cause {
+        /// Its primary failed.
+        FAILURE,
+        /// An operator or a primary that shuts down requested it, and the replica had all writes.
+        PLANNED,
+        /// CLUSTER FAILOVER with FORCE or TAKEOVER.
+        FORCED
+    }
+
+    private @Nullable Cause requested;
+    private long requestedMs;
+
+    private long count;
+    private Cause cause = Cause.FAILURE;
+    private String replaced = "";
+    private long promotedMs;
+    private long durationMs;
+
+    /// Notes a CLUSTER FAILOVER.
+    public void requested(Cause kind, long steadyMs) {
+        requested = kind;
+        requestedMs = steadyMs;
+    }
+
+    /// Notes that this replica has become a primary.
+    ///
+    /// @param primaryFailed whether the cluster counts the former primary as failed
+    /// @param contactMs when the former primary was last heard; negative if never
+    public void promoted(NodeId former, boolean primaryFailed, long contactMs, long steadyMs) {
+        Cause wanted =
+                requested != null && steadyMs - requestedMs <= REQUEST_LASTS_MS
+                        ? requested
+                        : Cause.FAILURE;
+        // A planned failover ends when the primary fails, and an election takes its place.
+        cause = wanted == Cause.PLANNED && primaryFailed ? Cause.FAILURE : wanted;
+        long sinceMs = cause == Cause.FAILURE || primaryFailed ? contactMs : requestedMs;
+        durationMs = sinceMs < 0 ? -1 : steadyMs - sinceMs;
+        replaced = former.value();
+        promotedMs = steadyMs;
+        requested = null;
+        count++;
+    }
+
+    /// {@return the fields of INFO; none before the first promotion}
+    public Map<String, String> fields(long steadyMs) {
+        var fields = new LinkedHashMap<String, String>();
+        if (count > 0) {
+            fields.put("promotions", Long.toString(count));
+            fields.put("promotion_cause", cause.name().toLowerCase(Locale.ROOT));
+            fields.put("promotion_replaced", replaced);
+            fields.put("promotion_ms_ago", Long.toString(steadyMs - promotedMs));
+            fields.put("promotion_duration_ms", Long.toString(durationMs));
+        }
+        return fields;
+    }
+}
