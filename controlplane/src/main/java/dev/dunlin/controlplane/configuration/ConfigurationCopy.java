@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.configuration;
 
+import dev.dunlin.clusterbus.model.ConfigItem;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
@@ -9,16 +10,16 @@ import org.jspecify.annotations.Nullable;
 /// Decides what a joining node gets from the primaries of its cluster.
 public final class ConfigurationCopy {
     /// Its passwords come from `requirepass`, and the control plane may be logged in as this user.
-    private static final Item DEFAULT_USER = new Item(Item.Kind.USER, "default");
+    private static final ConfigItem DEFAULT_USER = new ConfigItem(ConfigItem.Kind.USER, "default");
 
     private ConfigurationCopy() {}
 
     /// {@return the items of these kinds on which all `primaries` agree and that `joining` lacks or has with another value}
-    public static Map<Item, String> missing(
+    public static Map<ConfigItem, String> missing(
             Collection<NodeConfiguration> primaries,
             NodeConfiguration joining,
-            Collection<Item.Kind> kinds) {
-        var missing = new TreeMap<Item, String>();
+            Collection<ConfigItem.Kind> kinds) {
+        var missing = new TreeMap<ConfigItem, String>();
         if (primaries.isEmpty()) {
             return missing;
         }
@@ -42,7 +43,7 @@ public final class ConfigurationCopy {
     }
 
     private static boolean replaces(
-            Item item, @Nullable String own, String agreed, boolean sameProgram) {
+            ConfigItem item, @Nullable String own, String agreed, boolean sameProgram) {
         if (agreed.equals(own)) {
             return false;
         }

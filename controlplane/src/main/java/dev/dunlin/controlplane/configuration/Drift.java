@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.configuration;
 
+import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// An item that is not the same on all nodes.
 ///
 /// @param variants the nodes that have each value, the largest group first
-public record Drift(Item item, List<Variant> variants) {
+public record Drift(ConfigItem item, List<Variant> variants) {
     /// Copies the list.
     public Drift {
         variants = List.copyOf(variants);
@@ -34,15 +35,15 @@ public record Drift(Item item, List<Variant> variants) {
     /// primaries, because replicas get them with the data.
     public static List<Drift> find(
             Map<HostPort, NodeConfiguration> nodes, Set<HostPort> primaries) {
-        var items = new TreeSet<Item>();
+        var items = new TreeSet<ConfigItem>();
         var programs = new HashMap<HostPort, Integer>();
         nodes.forEach((address, node) -> {
             items.addAll(node.values().keySet());
             programs.put(address, node.program());
         });
         var drifts = new ArrayList<Drift>();
-        for (Item item : items) {
-            if (item.kind() != Item.Kind.SETTING || SharedSettings.isShared(item.name())) {
+        for (ConfigItem item : items) {
+            if (item.kind() != ConfigItem.Kind.SETTING || SharedSettings.isShared(item.name())) {
                 List<Variant> variants = variants(item, nodes, primaries);
                 if (variants.size() > 1 && matters(item, variants, programs)) {
                     drifts.add(new Drift(item, variants));
@@ -53,7 +54,7 @@ public record Drift(Item item, List<Variant> variants) {
     }
 
     private static List<Variant> variants(
-            Item item, Map<HostPort, NodeConfiguration> nodes, Set<HostPort> primaries) {
+            ConfigItem item, Map<HostPort, NodeConfiguration> nodes, Set<HostPort> primaries) {
         var byValue = new LinkedHashMap<Optional<String>, List<HostPort>>();
         nodes.forEach((address, node) -> {
             var value = Optional.ofNullable(node.values().get(item));
@@ -65,7 +66,7 @@ public record Drift(Item item, List<Variant> variants) {
                     };
             if (compared && node.shows(item.kind())) {
                 byValue.computeIfAbsent(
-                                item.kind() == Item.Kind.SETTING
+                                item.kind() == ConfigItem.Kind.SETTING
                                         ? value.map(text ->
                                                 SharedSettings.comparable(item.name(), text))
                                         : value,
@@ -80,8 +81,8 @@ public record Drift(Item item, List<Variant> variants) {
     }
 
     private static boolean matters(
-            Item item, List<Variant> variants, Map<HostPort, Integer> programs) {
-        if (item.kind() == Item.Kind.LIBRARY
+            ConfigItem item, List<Variant> variants, Map<HostPort, Integer> programs) {
+        if (item.kind() == ConfigItem.Kind.LIBRARY
                 || variants.stream().anyMatch(variant -> variant.value() == null)) {
             return true;
         }

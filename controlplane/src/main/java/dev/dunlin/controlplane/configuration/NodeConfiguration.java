@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.configuration;
 
+import dev.dunlin.clusterbus.model.ConfigItem;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -13,14 +14,14 @@ import java.util.TreeMap;
 ///
 /// @param values a setting's value, a user's rules, or a library's code. Each has one character for each byte
 /// @param unreadable the kinds that the node does not show, because it lacks the command or denies it
-public record NodeConfiguration(Map<Item, String> values, Set<Item.Kind> unreadable) {
+public record NodeConfiguration(Map<ConfigItem, String> values, Set<ConfigItem.Kind> unreadable) {
     /// Copies the collections.
     public NodeConfiguration {
         values = Collections.unmodifiableMap(new TreeMap<>(values));
         unreadable = Set.copyOf(unreadable);
     }
 
-    public boolean shows(Item.Kind kind) {
+    public boolean shows(ConfigItem.Kind kind) {
         return !unreadable.contains(kind);
     }
 
@@ -28,17 +29,17 @@ public record NodeConfiguration(Map<Item, String> values, Set<Item.Kind> unreada
     /// the rules of users differently.
     int program() {
         return values.keySet().stream()
-                .filter(item -> item.kind() == Item.Kind.SETTING)
-                .map(Item::name)
+                .filter(item -> item.kind() == ConfigItem.Kind.SETTING)
+                .map(ConfigItem::name)
                 .toList()
                 .hashCode();
     }
 
     /// {@return the users and libraries of `other` that this node lacks}
-    public List<Item> lacks(NodeConfiguration other) {
+    public List<ConfigItem> lacks(NodeConfiguration other) {
         return other.values.keySet().stream()
                 .filter(item ->
-                        item.kind() != Item.Kind.SETTING
+                        item.kind() != ConfigItem.Kind.SETTING
                                 && shows(item.kind())
                                 && !values.containsKey(item))
                 .toList();

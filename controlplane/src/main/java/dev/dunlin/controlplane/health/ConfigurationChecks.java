@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.controlplane.configuration.Drift;
-import dev.dunlin.controlplane.configuration.Item;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.topology.Topology;
@@ -41,7 +41,7 @@ public final class ConfigurationChecks {
                             evidence(drift),
                             remedy(drift.item())));
         }
-        var hidden = new TreeSet<Item.Kind>();
+        var hidden = new TreeSet<ConfigItem.Kind>();
         nodes.values().forEach(node -> hidden.addAll(node.unreadable()));
         if (!hidden.isEmpty()) {
             findings.add(
@@ -51,7 +51,7 @@ public final class ConfigurationChecks {
                             "cluster",
                             "not compared, because some nodes do not show them: "
                                     + hidden.stream()
-                                            .map(Item.Kind::plural)
+                                            .map(ConfigItem.Kind::plural)
                                             .collect(Collectors.joining(", ")),
                             "give the control plane's user the rights that docs/control-plane.md lists"));
         }
@@ -65,7 +65,7 @@ public final class ConfigurationChecks {
             String value;
             if (variant.value() == null) {
                 value = "missing";
-            } else if (drift.item().kind() == Item.Kind.SETTING) {
+            } else if (drift.item().kind() == ConfigItem.Kind.SETTING) {
                 value = '"' + variant.value() + '"';
             } else {
                 value = "variant " + ++number;
@@ -86,7 +86,7 @@ public final class ConfigurationChecks {
                 : named + " and " + (nodes.size() - NODES_NAMED_MAX) + " more";
     }
 
-    private static String remedy(Item item) {
+    private static String remedy(ConfigItem item) {
         return switch (item.kind()) {
             case SETTING -> "clusterctl call CONFIG SET " + item.name() + " VALUE";
             case USER -> "clusterctl call ACL SETUSER USER reset RULES...";

@@ -3,7 +3,7 @@ package dev.dunlin.controlplane.nodeclient;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.controlplane.configuration.Item;
+import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.configuration.SharedSettings;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
@@ -20,9 +20,9 @@ import java.util.TreeMap;
 /// Thread: any.
 record ConfigurationCommands(NodeConnections connections) {
     NodeConfiguration read(HostPort node) throws NodeException {
-        var values = new TreeMap<Item, String>();
-        var unreadable = EnumSet.noneOf(Item.Kind.class);
-        for (Item.Kind kind : Item.Kind.values()) {
+        var values = new TreeMap<ConfigItem, String>();
+        var unreadable = EnumSet.noneOf(ConfigItem.Kind.class);
+        for (ConfigItem.Kind kind : ConfigItem.Kind.values()) {
             try {
                 Map<String, String> byName =
                         switch (kind) {
@@ -30,7 +30,7 @@ record ConfigurationCommands(NodeConnections connections) {
                             case USER -> users(node);
                             case LIBRARY -> libraries(node);
                         };
-                byName.forEach((name, value) -> values.put(new Item(kind, name), value));
+                byName.forEach((name, value) -> values.put(new ConfigItem(kind, name), value));
             } catch (NodeException e) {
                 if (e.isTransient()) {
                     throw e;
@@ -79,7 +79,7 @@ record ConfigurationCommands(NodeConnections connections) {
         return libraries;
     }
 
-    void write(HostPort node, Item item, String value) throws NodeException {
+    void write(HostPort node, ConfigItem item, String value) throws NodeException {
         Reply _ =
                 switch (item.kind()) {
                     case SETTING ->

@@ -5,10 +5,10 @@ import static dev.dunlin.controlplane.nodeclient.NodeConnections.CODEC;
 import static dev.dunlin.controlplane.nodeclient.NodeConnections.COMMAND_TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.controlplane.configuration.Item;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.NodeClient.MigrationStatus;
 import dev.dunlin.controlplane.nodeclient.NodeClient.SlotState;
@@ -406,7 +406,7 @@ public final class LettuceNodeClient implements NodeClient {
     }
 
     @Override
-    public void configure(HostPort node, Item item, String value) throws NodeException {
+    public void configure(HostPort node, ConfigItem item, String value) throws NodeException {
         new ConfigurationCommands(connections).write(node, item, value);
     }
 

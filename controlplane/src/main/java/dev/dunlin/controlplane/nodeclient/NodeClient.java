@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.nodeclient;
 
+import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.controlplane.configuration.Item;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Durability;
@@ -147,7 +147,7 @@ public interface NodeClient extends AutoCloseable {
     NodeConfiguration configuration(HostPort node) throws NodeException;
 
     /// Gives the node an item with a value from [#configuration].
-    void configure(HostPort node, Item item, String value) throws NodeException;
+    void configure(HostPort node, ConfigItem item, String value) throws NodeException;
 
     /// Sends any command on a connection of its own, so that it cannot change the state of a shared one. An error reply is not thrown.
     Reply call(HostPort node, List<byte[]> words) throws NodeException;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.controlplane.configuration.Item;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
@@ -145,8 +145,8 @@ public final class Changes {
                                     plan,
                                     probe,
                                     replica
-                                            ? List.of(Item.Kind.SETTING, Item.Kind.USER)
-                                            : List.of(Item.Kind.values()));
+                                            ? List.of(ConfigItem.Kind.SETTING, ConfigItem.Kind.USER)
+                                            : List.of(ConfigItem.Kind.values()));
         }
         // Other plans only warn: they repair a shard, and a small replica is better than none.
         List<String> small = new PlanCheck(client, snapshot, plan).smallReplicas();
@@ -191,7 +191,8 @@ public final class Changes {
         NodeProbe probe = NodeProbe.of(client, place);
         // The platform gives a node its settings and users, which may be newer than those of the
         // other nodes.
-        List<Item.Kind> copied = primary.isPresent() ? List.of() : List.of(Item.Kind.LIBRARY);
+        List<ConfigItem.Kind> copied =
+                primary.isPresent() ? List.of() : List.of(ConfigItem.Kind.LIBRARY);
         return checked(
                 new ConfigurationPlans(known, snapshot)
                         .joining(FillPlace.join(topology, probe, gone, role), probe, copied),

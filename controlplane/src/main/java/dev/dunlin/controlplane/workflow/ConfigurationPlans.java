@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.controlplane.configuration.ConfigurationCopy;
-import dev.dunlin.controlplane.configuration.Item;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.topology.ClusterNode;
@@ -27,7 +27,7 @@ record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
     }
 
     /// {@return the plan, with a first step that copies items of these kinds if the joining node lacks some}
-    Plan joining(Plan plan, NodeProbe node, List<Item.Kind> kinds) throws Refused {
+    Plan joining(Plan plan, NodeProbe node, List<ConfigItem.Kind> kinds) throws Refused {
         if (kinds.isEmpty()) {
             return plan;
         }
@@ -41,12 +41,13 @@ record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
                             + " cannot be read",
                     "clusterctl check");
         }
-        Set<Item> missing = ConfigurationCopy.missing(primaries.values(), own, kinds).keySet();
+        Set<ConfigItem> missing =
+                ConfigurationCopy.missing(primaries.values(), own, kinds).keySet();
         if (missing.isEmpty()) {
             return plan;
         }
         var steps = new ArrayList<>(plan.steps());
-        steps.addFirst(new Step.CopyConfiguration(node.member(), kinds, Item.text(missing)));
+        steps.addFirst(new Step.CopyConfiguration(node.member(), kinds, ConfigItem.text(missing)));
         return plan.withSteps(steps);
     }
 
@@ -58,7 +59,7 @@ record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
                         ends.addAll(List.of(move.source().primary(), move.target().primary())));
         Map<HostPort, NodeConfiguration> nodes =
                 known.configurations(snapshot.answering(node -> ends.contains(node.id())));
-        var lacking = new TreeMap<String, Set<Item>>();
+        var lacking = new TreeMap<String, Set<ConfigItem>>();
         for (Step.MigrateSlots move : plan.moves()) {
             Optional<NodeConfiguration> source = address(move.source()).map(nodes::get);
             Optional<NodeConfiguration> target = address(move.target()).map(nodes::get);
@@ -75,7 +76,7 @@ record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
                         "clients may get errors from "
                                 + entry.getKey()
                                 + ", which lacks: "
-                                + Item.text(entry.getValue()))
+                                + ConfigItem.text(entry.getValue()))
                 .toList();
     }
 

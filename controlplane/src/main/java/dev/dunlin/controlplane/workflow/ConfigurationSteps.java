@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.controlplane.configuration.ConfigurationCopy;
-import dev.dunlin.controlplane.configuration.Item;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
@@ -47,7 +47,7 @@ final class ConfigurationSteps {
     }
 
     /// A setting may be refused because it needs a restart. Then the node still joins, and `check` reports the difference.
-    private static void configure(NodeClient client, HostPort node, Item item, String value)
+    private static void configure(NodeClient client, HostPort node, ConfigItem item, String value)
             throws NodeException, Failure.StepFailed {
         try {
             client.configure(node, item, value);
@@ -57,7 +57,7 @@ final class ConfigurationSteps {
             }
             // An error of ACL SETUSER quotes a rule, which may be a password hash.
             String reason = e.text().replaceAll("[0-9a-f]{64}", "...");
-            if (item.kind() != Item.Kind.SETTING) {
+            if (item.kind() != ConfigItem.Kind.SETTING) {
                 throw new Failure.StepFailed(
                         "NOT_COPIED",
                         "cannot copy the " + item + " to " + reason,

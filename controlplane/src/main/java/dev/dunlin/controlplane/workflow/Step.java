@@ -3,9 +3,9 @@ package dev.dunlin.controlplane.workflow;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.controlplane.configuration.Item;
 import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.util.List;
@@ -212,7 +212,8 @@ public sealed interface Step {
     /// so that no password hash is in the journal.
     ///
     /// @param expected the items that differed when the plan was made, for people
-    record CopyConfiguration(Member node, List<Item.Kind> kinds, String expected) implements Step {
+    record CopyConfiguration(Member node, List<ConfigItem.Kind> kinds, String expected)
+            implements Step {
         /// Copies the list.
         public CopyConfiguration {
             kinds = List.copyOf(kinds);

@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.configuration;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.util.List;
 import java.util.Map;
@@ -14,20 +15,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigurationRulesTest {
-    private static final Item APP = new Item(Item.Kind.USER, "app");
-    private static final Item LIBRARY = new Item(Item.Kind.LIBRARY, "billing");
+    private static final ConfigItem APP = new ConfigItem(ConfigItem.Kind.USER, "app");
+    private static final ConfigItem LIBRARY = new ConfigItem(ConfigItem.Kind.LIBRARY, "billing");
 
-    private static Item setting(String name) {
-        return new Item(Item.Kind.SETTING, name);
+    private static ConfigItem setting(String name) {
+        return new ConfigItem(ConfigItem.Kind.SETTING, name);
     }
 
-    private static NodeConfiguration node(Map<Item, String> values) {
+    private static NodeConfiguration node(Map<ConfigItem, String> values) {
         return new NodeConfiguration(values, Set.of());
     }
 
-    private static Map<Item, String> copied(
+    private static Map<ConfigItem, String> copied(
             NodeConfiguration joining, NodeConfiguration... primaries) {
-        return ConfigurationCopy.missing(List.of(primaries), joining, List.of(Item.Kind.values()));
+        return ConfigurationCopy.missing(
+                List.of(primaries), joining, List.of(ConfigItem.Kind.values()));
     }
 
     private static HostPort at(int port) {
@@ -92,7 +94,7 @@ class ConfigurationRulesTest {
 
     @Test
     void givenTheDefaultUserDiffers_whenANodeJoins_thenThatIsDriftAndNotCopied() {
-        var user = new Item(Item.Kind.USER, "default");
+        var user = new ConfigItem(ConfigItem.Kind.USER, "default");
         var primary = node(Map.of(user, "off"));
         var joining = node(Map.of(user, "on nopass"));
 
@@ -111,7 +113,7 @@ class ConfigurationRulesTest {
     @Test
     void
             givenUsersThatANodeDoesNotShowAndAReplicaThatIsLoading_whenCompared_thenNothingIsMissing() {
-        var hiding = new NodeConfiguration(Map.of(), Set.of(Item.Kind.USER));
+        var hiding = new NodeConfiguration(Map.of(), Set.of(ConfigItem.Kind.USER));
 
         assertThat(drift(node(Map.of(APP, "on", LIBRARY, "code")), hiding)).isEmpty();
         assertThat(copied(hiding, node(Map.of(APP, "on")))).isEmpty();

@@ -4,7 +4,7 @@ package dev.dunlin.controlplane.workflow;
 import static dev.dunlin.controlplane.workflow.WorkflowFaultTest.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.controlplane.configuration.Item;
+import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ConfigurationWorkflowTest {
-    private static final Item APP = new Item(Item.Kind.USER, "app");
-    private static final Item LIBRARY = new Item(Item.Kind.LIBRARY, "billing");
+    private static final ConfigItem APP = new ConfigItem(ConfigItem.Kind.USER, "app");
+    private static final ConfigItem LIBRARY = new ConfigItem(ConfigItem.Kind.LIBRARY, "billing");
     private static final String HASH = "5e".repeat(32);
 
     @TempDir Path temp;

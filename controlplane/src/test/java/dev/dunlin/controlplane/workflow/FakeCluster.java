@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.OpenSlot;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.controlplane.configuration.Item;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
@@ -127,7 +127,7 @@ public final class FakeCluster {
         public String appendfsync = "everysec";
 
         /// Its users, function libraries and other settings.
-        final Map<Item, String> configuration = new TreeMap<>();
+        final Map<ConfigItem, String> configuration = new TreeMap<>();
 
         Node(NodeId id, HostPort address) {
             this.id = id;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.controlplane.configuration.Item;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
@@ -655,7 +655,7 @@ public final class FakeNodeClient implements NodeClient {
     }
 
     @Override
-    public void configure(HostPort address, Item item, String value) throws NodeException {
+    public void configure(HostPort address, ConfigItem item, String value) throws NodeException {
         call(
                 address,
                 node -> {

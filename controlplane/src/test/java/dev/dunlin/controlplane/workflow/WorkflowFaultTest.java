@@ -4,11 +4,11 @@ package dev.dunlin.controlplane.workflow;
 import static dev.dunlin.controlplane.workflow.FakeNodeClient.databaseOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.testkit.Repetition;
-import dev.dunlin.controlplane.configuration.Item;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import java.io.IOException;
@@ -72,7 +72,8 @@ class WorkflowFaultTest {
                 cluster.nodes
                         .values()
                         .forEach(node ->
-                                node.configuration.put(new Item(Item.Kind.USER, "app"), "on"));
+                                node.configuration.put(
+                                        new ConfigItem(ConfigItem.Kind.USER, "app"), "on"));
                 cluster.addNode(7007);
             }
             return cluster;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.dunlin.controlplane.configuration;
+package dev.dunlin.clusterbus.model;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /// One setting, ACL user or function library.
-public record Item(Kind kind, String name) implements Comparable<Item> {
-    private static final Comparator<Item> ORDER =
-            Comparator.comparing(Item::kind).thenComparing(Item::name);
+public record ConfigItem(Kind kind, String name) implements Comparable<ConfigItem> {
+    private static final Comparator<ConfigItem> ORDER =
+            Comparator.comparing(ConfigItem::kind).thenComparing(ConfigItem::name);
 
     /// The parts of a node's configuration.
     public enum Kind {
@@ -33,7 +33,7 @@ public record Item(Kind kind, String name) implements Comparable<Item> {
     }
 
     /// {@return the items in words, such as `setting save; users app, reports`}
-    public static String text(Collection<Item> items) {
+    public static String text(Collection<ConfigItem> items) {
         var names = new EnumMap<Kind, List<String>>(Kind.class);
         items.stream()
                 .sorted()
@@ -49,7 +49,7 @@ public record Item(Kind kind, String name) implements Comparable<Item> {
     }
 
     @Override
-    public int compareTo(Item other) {
+    public int compareTo(ConfigItem other) {
         return ORDER.compare(this, other);
     }
 
