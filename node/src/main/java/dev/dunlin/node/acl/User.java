@@ -36,13 +36,17 @@ public final class User {
         return unrestricted;
     }
 
-    /// {@return its name and its rules}
-    public List<String> declaration() {
+    /// {@return a name and its rules}
+    static List<String> declaration(String name, Rights rights) {
         return Stream.concat(Stream.of(name), rights.rules().stream()).toList();
     }
 
     /// {@return the user as a line of an ACL file}
     public String line() {
-        return "user " + String.join(" ", declaration());
+        return line(declaration(name, rights));
+    }
+
+    static String line(List<String> declaration) {
+        return "user " + String.join(" ", declaration);
     }
 }

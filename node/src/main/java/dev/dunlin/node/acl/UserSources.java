@@ -9,6 +9,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.config.TextFiles;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -26,6 +27,12 @@ public final class UserSources {
 
     /// Those of `requirepass-file`.
     private List<String> filePasswords = List.of();
+
+    /// What the node's own files declare. It is kept for users that the stored configuration replaces.
+    private final Map<String, Rights> own = new HashMap<>();
+
+    /// The users of the stored configuration.
+    private final Map<String, Rights> stored = new HashMap<>();
 
     public UserSources(Users users, Settings settings) {
         this.users = users;
@@ -57,13 +64,54 @@ public final class UserSources {
         Rights ofDefault = declared.getOrDefault(User.DEFAULT, users.everything());
         boolean keepsItsOwn = ofDefault.needsPassword() && filePasswords.isEmpty();
         declared.put(User.DEFAULT, keepsItsOwn ? ofDefault : ofDefault.withPasswords(passwords()));
+        own.clear();
+        own.putAll(declared);
+        declared.putAll(stored);
         users.replace(declared);
+    }
+
+    /// Throws unless a user of the stored configuration may have this name and these rules.
+    public void checkStored(String name, String rules) throws RuleException {
+        Rights _ = users.declare(name, RuleText.words(rules));
+    }
+
+    /// Sets a user of the stored configuration. It takes the place of one that the node's own files declare, also after they are reloaded.
+    public void store(String name, String rules) throws RuleException {
+        Rights rights = users.declare(name, RuleText.words(rules));
+        stored.put(name, rights);
+        users.replace(name, rights);
+    }
+
+    /// Removes a user of the stored configuration. If the node's own files declare it, it gets their rules.
+    public void unstore(String name) {
+        stored.remove(name);
+        Rights declared = own.get(name);
+        if (declared == null) {
+            users.delete(List.of(name));
+        } else {
+            users.replace(name, declared);
+        }
+    }
+
+    /// {@return each user's name and rules, for the node's own files} The stored configuration stays out of them, or its users could not be deleted.
+    public List<List<String>> declarations() {
+        return users.all().stream()
+                .filter(user -> !stored.containsKey(user.name()) || own.containsKey(user.name()))
+                .map(user ->
+                        User.declaration(
+                                user.name(),
+                                stored.containsKey(user.name())
+                                        ? own.getOrDefault(user.name(), user.rights())
+                                        : user.rights()))
+                .toList();
     }
 
     public void save() throws IOException {
         TextFiles.replace(
                 settings.path(AccessDirectives.ACL_FILE),
-                users.all().stream().map(user -> user.line() + "\n").collect(Collectors.joining()));
+                declarations().stream()
+                        .map(words -> User.line(words) + "\n")
+                        .collect(Collectors.joining()));
     }
 
     /// Takes the lines of `requirepass-file`.

@@ -120,6 +120,11 @@ public final class Users {
         onChange.accept(changed);
     }
 
+    /// Gives a user these rights, and creates it if necessary.
+    void replace(String name, Rights rights) {
+        onChange.accept(Set.of(put(name, rights)));
+    }
+
     /// {@return how many of them existed} `default` must not be among them.
     public int delete(List<String> names) {
         Set<User> deleted = remove(names);

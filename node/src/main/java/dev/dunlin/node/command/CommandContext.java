@@ -447,7 +447,7 @@ public final class CommandContext {
     }
 
     /// Counts changes of which the caller has notified the listeners itself.
-    void countChanges(long changes) {
+    public void countChanges(long changes) {
         dirty += changes;
     }
 }

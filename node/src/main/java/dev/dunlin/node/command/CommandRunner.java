@@ -287,7 +287,7 @@ public final class CommandRunner {
         return log.offset();
     }
 
-    boolean isRunning() {
+    public boolean isRunning() {
         return running > 0;
     }
 

@@ -13,6 +13,7 @@ import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.stored.ConfigurationStore;
 import dev.dunlin.node.tracking.Tracking;
 import java.time.Instant;
 import java.util.Collection;
@@ -128,4 +129,10 @@ public interface NodeServices {
 
     /// {@return whether a data set is being loaded}
     boolean isLoading();
+
+    /// {@return the node's copy of the cluster's stored configuration}
+    ConfigurationStore storedConfiguration();
+
+    /// Writes the libraries that the stored configuration has changed, if this node may change its data now.
+    void writeStoredLibraries();
 }

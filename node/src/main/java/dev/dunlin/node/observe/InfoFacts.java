@@ -44,12 +44,14 @@ public interface InfoFacts {
     /// How often, and for how long at most, clients had to wait because the primary's lease had lapsed.
     ///
     /// @param durability null until the node has joined, because only then does it know its mode
+    /// @param configurationVersion that of the stored configuration
     /// @param location `cluster-announce-location`
     /// @param promotion see [Promotions#fields]
     record Membership(
             long leaseWaits,
             long longestLeaseWaitMs,
             @Nullable DurabilityFacts durability,
+            long configurationVersion,
             String location,
             Map<String, String> promotion) {}
 

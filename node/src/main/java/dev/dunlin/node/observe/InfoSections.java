@@ -60,6 +60,7 @@ public final class InfoSections {
         if (membership != null) {
             text.field("cluster_lease_waits", membership.leaseWaits())
                     .field("cluster_lease_wait_max_ms", membership.longestLeaseWaitMs())
+                    .field("stored_configuration_version", membership.configurationVersion())
                     .field("announced_location", membership.location());
             membership.promotion().forEach(text::field);
             DurabilityFacts durability = membership.durability();

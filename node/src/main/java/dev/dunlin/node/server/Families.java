@@ -16,6 +16,7 @@ import dev.dunlin.node.command.generic.MigrationCommands;
 import dev.dunlin.node.command.generic.ObjectCommands;
 import dev.dunlin.node.command.generic.ScanCommands;
 import dev.dunlin.node.command.generic.SortCommands;
+import dev.dunlin.node.command.generic.StoredConfigCommands;
 import dev.dunlin.node.command.hash.HashCommands;
 import dev.dunlin.node.command.hash.HashExpiryCommands;
 import dev.dunlin.node.command.list.BlockingListCommands;
@@ -102,6 +103,7 @@ public final class Families {
                 ModuleCommands.table(),
                 MemoryCommands.table(),
                 ConfigCommands.table(),
+                StoredConfigCommands.table(),
                 DebugCommands.table(),
                 ClusterCommands.table(),
                 ReplicationCommands.table(),

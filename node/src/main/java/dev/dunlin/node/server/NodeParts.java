@@ -55,6 +55,8 @@ import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.ReplicationConfig;
 import dev.dunlin.node.replication.ReplicationLog;
 import dev.dunlin.node.resp.ReplyWriter;
+import dev.dunlin.node.stored.ConfigurationStore;
+import dev.dunlin.node.stored.StoredLibraries;
 import dev.dunlin.node.tracking.Tracking;
 import dev.dunlin.node.upkeep.Defragmentation;
 import dev.dunlin.node.upkeep.ExpiryAndReclaim;
@@ -80,6 +82,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeParts {
     // Threads, clocks and settings
     final Settings settings;
+    final ConfigurationStore storedConfiguration;
     final HotSettings hotSettings;
     final boolean clustered;
     final InstantSource wallClock;
@@ -161,6 +164,7 @@ final class NodeParts {
         for (Settings.Renaming renaming : settings.renamings()) {
             commands.rename(renaming);
         }
+        storedConfiguration = ConfigurationStore.open(settings);
         hotSettings = new HotSettings(settings);
         transport = Transport.choose(settings.get(Directives.IO_TRANSPORT));
         group = transport.singleThread("node-" + NetworkDirectives.mainPort(settings));
@@ -179,6 +183,7 @@ final class NodeParts {
         clients = new ClientRegistry(this::clientGone, heap);
         clients.onCertified(context.access()::logInCertified);
         new SecretFiles(loop, settings, background).start(context.access().sources());
+        storedConfiguration.start(context.access().sources());
         network = new Network(loop, transport, settings, this::isUnprotected, background);
         guards = new NodeGuards(hotSettings, policy);
         log = new ReplicationLog(ReplicationLog.CHUNK_BYTES, replicationConfig().backlogBytes());
@@ -469,11 +474,33 @@ final class NodeParts {
     /// Retries held commands and replies, because something changed that they may be waiting for.
     void retryHeld() {
         inSync.advance();
+        if (storedConfiguration.libraries().isWaiting() && !runner.isRunning()) {
+            writeStoredLibraries();
+            replication.endOfTurn();
+        }
         if (guards.mayServe() || !guards.mayRecover()) {
             stats.leaseWaits.end(loop.steadyMs());
         }
         replies.retry();
         held.retry();
+    }
+
+    void writeStoredLibraries() {
+        StoredLibraries libraries = storedConfiguration.libraries();
+        if (!libraries.isWaiting() || policy.isLoading()) {
+            return;
+        }
+        libraries.compare(keyspace.libraries());
+        if (policy.mayChangeByItself() && runner.logIsComplete()) {
+            libraries.write(
+                    keyspace.libraries(),
+                    command -> {
+                        context.countChanges(1);
+                        if (writeLog.isActive()) {
+                            writeLog.append(0, command);
+                        }
+                    });
+        }
     }
 
     private void beforeReplies() {

@@ -19,6 +19,7 @@ import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.stored.ConfigurationStore;
 import dev.dunlin.node.tracking.Tracking;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -207,5 +208,15 @@ final class WiredServices implements NodeServices {
     @Override
     public boolean isWritableReplica() {
         return parts.policy.isWritableReplica();
+    }
+
+    @Override
+    public ConfigurationStore storedConfiguration() {
+        return parts.storedConfiguration;
+    }
+
+    @Override
+    public void writeStoredLibraries() {
+        parts.writeStoredLibraries();
     }
 }

@@ -29,6 +29,7 @@ import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.server.Families;
+import dev.dunlin.node.stored.ConfigurationStore;
 import dev.dunlin.node.tracking.Tracking;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -127,6 +128,14 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
             return null;
         }
     }
+
+    @Override
+    public ConfigurationStore storedConfiguration() {
+        throw new UnsupportedOperationException("a harness has no files");
+    }
+
+    @Override
+    public void writeStoredLibraries() {}
 
     @Override
     public @Nullable ClusterMember cluster() {

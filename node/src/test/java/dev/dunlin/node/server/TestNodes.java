@@ -176,7 +176,7 @@ public final class TestNodes {
         return ask(node, "CLUSTER", "INFO").contains("cluster_state:ok");
     }
 
-    private static boolean isSynced(Node node) {
+    static boolean isSynced(Node node) {
         return ask(node, "ROLE").contains("$connected");
     }
 

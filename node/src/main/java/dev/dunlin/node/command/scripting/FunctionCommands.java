@@ -164,7 +164,7 @@ final class FunctionCommands {
         return new CommandException(RespError.ofBytes("ERR " + text));
     }
 
-    private static void requireNewNames(FunctionRegistry functions, Library library) {
+    static void requireNewNames(FunctionRegistry functions, Library library) {
         String taken = functions.conflict(library);
         if (taken != null) {
             throw exists("Function " + taken + " already exists");

@@ -8,7 +8,6 @@ import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
-import dev.dunlin.node.acl.User;
 import dev.dunlin.node.command.AccessControl;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -220,9 +219,7 @@ public final class ConfigCommands {
             ConfigRewrite.write(
                     file,
                     settings,
-                    access.sources().hasFile()
-                            ? List.of()
-                            : access.users().all().stream().map(User::declaration).toList());
+                    access.sources().hasFile() ? List.of() : access.sources().declarations());
         } catch (IOException e) {
             throw new CommandException(
                     RespError.of("ERR Rewriting config file: " + e.getMessage()));

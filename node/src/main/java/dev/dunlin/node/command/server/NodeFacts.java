@@ -330,6 +330,7 @@ public final class NodeFacts implements InfoFacts {
                         waits.count(),
                         waits.longestMs(ctx.steadyMs()),
                         services.cluster() == null ? null : services.inSync().facts(),
+                        services.storedConfiguration().current().version(),
                         settings.get(Directives.CLUSTER_ANNOUNCE_LOCATION),
                         services.observation().promotions().fields(ctx.steadyMs()))
                 : null;

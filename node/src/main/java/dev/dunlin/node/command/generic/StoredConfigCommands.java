@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command.generic;
+
+import static dev.dunlin.node.command.Command.command;
+import static dev.dunlin.node.command.Command.container;
+import static dev.dunlin.node.command.args.Flag.ADMIN;
+import static dev.dunlin.node.command.args.Flag.LOADING;
+import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
+import static dev.dunlin.node.command.args.Flag.NO_MULTI;
+import static dev.dunlin.node.command.args.Flag.STALE;
+import static dev.dunlin.node.command.scripting.Scripting.guarded;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.dunlin.clusterbus.model.ConfigItem;
+import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.node.command.Command;
+import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.args.Secrets;
+import dev.dunlin.node.command.docs.HelpText;
+import dev.dunlin.node.command.scripting.Scripting;
+import dev.dunlin.node.resp.ReplyWriter;
+import dev.dunlin.node.resp.RespError;
+import dev.dunlin.node.stored.ConfigurationRefused;
+import dev.dunlin.node.stored.ConfigurationStore;
+import java.util.List;
+import java.util.TreeMap;
+
+/// STOREDCONFIG, with which a control plane reads and replaces the node's copy of the stored configuration (ADR 38).
+///
+/// It is not a subcommand of CLUSTER or CONFIG, because an ACL rule such as `+cluster` must not allow anybody to create users.
+///
+/// Thread: handlers run on the node's loop. APPLY blocks it until the file is written.
+public final class StoredConfigCommands {
+    /// A text is parsed, compared with the stored one, and written again.
+    private static final int TEXT_COPIES = 16;
+
+    private StoredConfigCommands() {}
+
+    /// {@return the family's rows, fresh for each node because a row counts its calls}
+    // spotless:off
+    public static List<Command> table() {
+        return List.of(
+        container("storedconfig", -2, "", List.of(
+        //       name                  arity  handler                               category  flags
+        command("storedconfig|apply",  -3,    guarded(StoredConfigCommands::apply), "",       ADMIN, NOSCRIPT, NO_MULTI, STALE)
+                .hiding(Secrets.from(2)).runningScripts(),
+        command("storedconfig|check",   3,    guarded(StoredConfigCommands::check), "",       ADMIN, NOSCRIPT, NO_MULTI, STALE)
+                .hiding(Secrets.from(2)).runningScripts(),
+        command("storedconfig|get",     2,    StoredConfigCommands::get,            "",       ADMIN, NOSCRIPT, LOADING, STALE),
+        command("storedconfig|help",    2,    StoredConfigCommands::help,           "",       LOADING, STALE))));
+    }
+    // spotless:on
+
+    private static ConfigurationStore store(CommandContext ctx) {
+        CommandException.check(ctx.services().clusterEnabled(), RespError.CLUSTER_DISABLED);
+        return ctx.services().storedConfiguration();
+    }
+
+    private static void get(CommandContext ctx, Args args, ReplyWriter reply) {
+        reply.bulk(store(ctx).current().text().getBytes(ISO_8859_1));
+    }
+
+    private static void check(CommandContext ctx, Args args, ReplyWriter reply) {
+        requireValid(ctx, store(ctx), parse(args));
+        reply.ok();
+    }
+
+    private static void apply(CommandContext ctx, Args args, ReplyWriter reply) {
+        ConfigurationStore store = store(ctx);
+        boolean force = args.count() == 4 && args.is(3, "force");
+        CommandException.check(args.count() == 3 || force, RespError.SYNTAX);
+        StoredConfiguration next = parse(args);
+        if (!next.equals(store.current())) {
+            if (!force && next.version() <= store.current().version()) {
+                throw refusal(
+                        "this node already has another stored configuration, version "
+                                + store.current().version());
+            }
+            requireValid(ctx, store, next);
+            try {
+                store.apply(next, ctx.access().sources());
+            } catch (ConfigurationRefused e) {
+                throw refusal(String.valueOf(e.getMessage()));
+            }
+            ctx.services().writeStoredLibraries();
+        }
+        reply.ok();
+    }
+
+    private static StoredConfiguration parse(Args args) {
+        HeapRoom.require(
+                (long) TEXT_COPIES * Math.min(args.bytes(2), StoredConfiguration.BYTES_MAX));
+        try {
+            return StoredConfiguration.parse(
+                    args.bytesAsText(2, StoredConfiguration.BYTES_MAX + 1));
+        } catch (IllegalArgumentException e) {
+            throw refusal("not a stored configuration: " + e.getMessage());
+        }
+    }
+
+    private static void requireValid(
+            CommandContext ctx, ConfigurationStore store, StoredConfiguration next) {
+        try {
+            store.check(next, ctx.access().sources(), ctx.client().user());
+        } catch (ConfigurationRefused e) {
+            throw refusal(String.valueOf(e.getMessage()));
+        }
+        var libraries = new TreeMap<String, byte[]>();
+        next.setSince(store.current())
+                .forEach((item, value) -> {
+                    if (item.kind() == ConfigItem.Kind.LIBRARY) {
+                        libraries.put(item.name(), value.getBytes(ISO_8859_1));
+                    }
+                });
+        Scripting.checkLibraries(
+                ctx,
+                libraries,
+                next.removedSince(store.current()).stream()
+                        .filter(item -> item.kind() == ConfigItem.Kind.LIBRARY)
+                        .map(ConfigItem::name)
+                        .toList());
+    }
+
+    private static CommandException refusal(String reason) {
+        return new CommandException(RespError.ofBytes("ERR " + reason));
+    }
+
+    private static void help(CommandContext ctx, Args args, ReplyWriter reply) {
+        HelpText.reply(
+                reply,
+                "STOREDCONFIG",
+                List.of(
+                        "GET",
+                        "    Return the stored settings, users and function libraries. clusterctl config, user and function change them.",
+                        "CHECK <text>",
+                        "    Check that this node can use a new version.",
+                        "APPLY <text> [FORCE]",
+                        "    Apply and store a new version. With FORCE, its number need not be higher."));
+    }
+}

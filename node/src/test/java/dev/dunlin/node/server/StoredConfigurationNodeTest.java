@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dunlin.clusterbus.model.ConfigItem;
+import dev.dunlin.clusterbus.model.StoredConfiguration;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StoredConfigurationNodeTest {
+    private static final ConfigItem POLICY =
+            new ConfigItem(ConfigItem.Kind.SETTING, "maxmemory-policy");
+    private static final ConfigItem APP = new ConfigItem(ConfigItem.Kind.USER, "app");
+    private static final ConfigItem LIBRARY = new ConfigItem(ConfigItem.Kind.LIBRARY, "billing");
+    private static final String CODE =
+            "#!lua name=billing\nredis.register_function('answer', function() return 42 end)";
+    private static final StoredConfiguration FIRST =
+            StoredConfiguration.EMPTY.next(
+                    Map.of(POLICY, "allkeys-lru", APP, "on >secret ~* +@all", LIBRARY, CODE),
+                    List.of());
+
+    @TempDir private Path dir;
+    private final List<Node> nodes = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(Node::close);
+    }
+
+    private Node start(String name, String... directives) throws Exception {
+        nodes.add(TestNodes.clustered(Files.createDirectories(dir.resolve(name)), directives));
+        return nodes.getLast();
+    }
+
+    private Node startPrimary(String... directives) throws Exception {
+        Node node = start("a", directives);
+        TestNodes.ask(node, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+        TestNodes.await("it serves", 30, () -> TestNodes.isOk(node));
+        return node;
+    }
+
+    private static String apply(Node node, StoredConfiguration stored) {
+        return TestNodes.ask(node, "STOREDCONFIG", "APPLY", stored.text());
+    }
+
+    private static void assertHasFirst(Node node) {
+        TestNodes.await(
+                "the function exists",
+                30,
+                () -> TestNodes.ask(node, "FCALL", "answer", "1", "k").equals(":42"));
+        assertThat(TestNodes.ask(node, "AUTH", "app", "secret")).isEqualTo("+OK");
+        assertThat(TestNodes.info(node, "maxmemory_policy")).isEqualTo("allkeys-lru");
+    }
+
+    @Test
+    void
+            givenNoPersistence_whenTheNodeRestarts_thenItHasItsSettingsUsersAndLibrariesAndARemovalRestoresItsOwn()
+                    throws Exception {
+        String[] own = {"save", "", "maxmemory-policy", "volatile-ttl"};
+        Node first = startPrimary(own);
+        assertThat(apply(first, FIRST)).isEqualTo("+OK");
+        assertThat(TestNodes.ask(first, "FCALL", "answer", "1", "k")).isEqualTo(":42");
+        first.close();
+
+        Node again = startPrimary(own);
+        assertHasFirst(again);
+        assertThat(TestNodes.info(again, "stored_configuration_version")).isEqualTo("1");
+
+        assertThat(apply(again, FIRST.revertedTo(StoredConfiguration.EMPTY))).isEqualTo("+OK");
+        assertThat(TestNodes.info(again, "maxmemory_policy")).isEqualTo("volatile-ttl");
+        assertThat(TestNodes.ask(again, "ACL", "USERS")).isEqualTo("[$default]");
+        assertThat(TestNodes.ask(again, "FUNCTION", "LIST")).isEqualTo("[]");
+    }
+
+    @Test
+    void
+            givenLibrariesThatWereSetAndDeleted_whenTheAppendOnlyFileIsReplayed_thenKeysAndLibrariesAreThere()
+                    throws Exception {
+        Node first = startPrimary("appendonly", "yes");
+        var second = FIRST.next(Map.of(), List.of(LIBRARY));
+        for (var version : List.of(FIRST, second, second.revertedTo(FIRST))) {
+            assertThat(apply(first, version)).isEqualTo("+OK");
+            TestNodes.ask(first, "INCR", "k");
+        }
+        first.close();
+        Files.delete(dir.resolve("a/nodes.conf.stored"));
+
+        Node again = startPrimary("appendonly", "yes");
+
+        assertThat(TestNodes.ask(again, "GET", "k")).isEqualTo("$3");
+        assertThat(TestNodes.ask(again, "FCALL", "answer", "1", "k")).isEqualTo(":42");
+    }
+
+    @Test
+    void
+            givenOnlyTheReplicaHasAVersion_whenItIsPromoted_thenItWritesTheLibraryAndReportsAPlannedFailover()
+                    throws Exception {
+        Node primary = startPrimary();
+        Node replica = start("b");
+        TestNodes.meet(List.of(primary, replica));
+        String primaryId = TestNodes.ask(primary, "CLUSTER", "MYID").substring(1);
+        TestNodes.ask(replica, "CLUSTER", "REPLICATE", primaryId);
+        TestNodes.await(
+                "it is in sync",
+                30,
+                () ->
+                        TestNodes.isSynced(replica)
+                                && TestNodes.ask(primary, "CLUSTER", "REPLICAS", primaryId)
+                                        .contains("slave"));
+        assertThat(apply(replica, FIRST)).isEqualTo("+OK");
+        assertThat(TestNodes.ask(replica, "FUNCTION", "LIST")).isEqualTo("[]");
+
+        TestNodes.ask(replica, "CLUSTER", "FAILOVER");
+
+        assertHasFirst(replica);
+        TestNodes.await(
+                "it is replicated",
+                30,
+                () -> TestNodes.ask(primary, "FUNCTION", "LIST").contains("billing"));
+        assertThat(TestNodes.info(replica, "promotion_cause")).isEqualTo("planned");
+        assertThat(TestNodes.info(replica, "promotion_replaced")).isEqualTo(primaryId);
+    }
+
+    @Test
+    void givenAnInvalidItem_whenApplied_thenNothingChangesAndNoPasswordIsQuoted() throws Exception {
+        Node node = startPrimary();
+        TestNodes.ask(node, "FUNCTION", "LOAD", CODE.replace("billing", "other"));
+        Map<Map<ConfigItem, String>, String> refusals =
+                Map.of(
+                        Map.of(new ConfigItem(ConfigItem.Kind.SETTING, "hz"), "fast"),
+                                "setting hz: argument couldn't be parsed",
+                        Map.of(new ConfigItem(ConfigItem.Kind.SETTING, "databases"), "2"),
+                                "only when a node starts",
+                        Map.of(new ConfigItem(ConfigItem.Kind.SETTING, "requirepass"), "hunter2"),
+                                "passwords are not stored",
+                        Map.of(new ConfigItem(ConfigItem.Kind.USER, "default"), "off"),
+                                "each node's own files",
+                        Map.of(APP, "on +nosuch"), "user app: ",
+                        Map.of(APP, "on #hunter2"), "for a password",
+                        Map.of(LIBRARY, "#!lua name=billing\nnonsense("),
+                                "Error compiling function",
+                        Map.of(LIBRARY, CODE), "Function answer already exists");
+
+        refusals.forEach((items, reason) ->
+                assertThat(
+                                apply(
+                                        node,
+                                        StoredConfiguration.EMPTY
+                                                .next(Map.of(POLICY, "allkeys-lru"), List.of())
+                                                .next(items, List.of())))
+                        .startsWith("-ERR")
+                        .contains(reason)
+                        .doesNotContain("hunter2"));
+
+        assertThat(TestNodes.info(node, "maxmemory_policy")).isEqualTo("noeviction");
+        assertThat(TestNodes.info(node, "stored_configuration_version")).isEqualTo("0");
+    }
+
+    @Test
+    void givenAVersion_whenAnotherOfTheSameNumberArrives_thenOnlyForceReplacesIt()
+            throws Exception {
+        Node node = startPrimary();
+        var other = StoredConfiguration.EMPTY.next(Map.of(POLICY, "allkeys-lfu"), List.of());
+        apply(node, FIRST);
+
+        assertThat(apply(node, FIRST)).isEqualTo("+OK");
+        assertThat(apply(node, other)).contains("already has another stored configuration");
+        assertThat(TestNodes.ask(node, "STOREDCONFIG", "APPLY", other.text(), "FORCE"))
+                .isEqualTo("+OK");
+        assertThat(TestNodes.ask(node, "ACL", "USERS")).isEqualTo("[$default]");
+    }
+
+    @Test
+    void givenAnAclFile_whenItIsLoadedAndSaved_thenStoredUsersStayAndAreNotWrittenToIt()
+            throws Exception {
+        Path aclFile = Files.writeString(dir.resolve("users.acl"), "user app on >own ~* +@all\n");
+        Node node = startPrimary("aclfile", aclFile.toString());
+        var stored =
+                FIRST.next(
+                        Map.of(new ConfigItem(ConfigItem.Kind.USER, "reports"), "on nopass"),
+                        List.of());
+        apply(node, stored);
+
+        assertThat(TestNodes.ask(node, "ACL", "SAVE")).isEqualTo("+OK");
+        assertThat(TestNodes.ask(node, "ACL", "LOAD")).isEqualTo("+OK");
+        assertHasFirst(node);
+
+        apply(node, stored.revertedTo(StoredConfiguration.EMPTY));
+        assertThat(TestNodes.ask(node, "ACL", "USERS")).isEqualTo("[$app $default]");
+        assertThat(TestNodes.ask(node, "AUTH", "app", "own")).isEqualTo("+OK");
+    }
+
+    @Test
+    void givenACutFile_whenTheNodeStarts_thenItRefusesAndNamesTheFile() throws Exception {
+        Files.createDirectories(dir.resolve("a"));
+        Files.writeString(dir.resolve("a/nodes.conf.stored"), FIRST.text().replace("end\n", ""));
+
+        assertThatThrownBy(() -> start("a"))
+                .hasMessageContainingAll("nodes.conf.stored", "its end is missing", "config sync");
+    }
+}
