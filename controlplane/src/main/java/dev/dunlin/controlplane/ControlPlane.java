@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane;
 
+import dev.dunlin.controlplane.events.EventLog;
+import dev.dunlin.controlplane.events.EventRecorder;
 import dev.dunlin.controlplane.grpc.AccessInterceptor;
 import dev.dunlin.controlplane.grpc.CallMetrics;
 import dev.dunlin.controlplane.grpc.CheckService;
 import dev.dunlin.controlplane.grpc.ClusterService;
+import dev.dunlin.controlplane.grpc.ConfigurationService;
 import dev.dunlin.controlplane.grpc.DurabilityService;
+import dev.dunlin.controlplane.grpc.EventService;
 import dev.dunlin.controlplane.grpc.FailoverService;
+import dev.dunlin.controlplane.grpc.LoadService;
+import dev.dunlin.controlplane.grpc.MaintenanceService;
 import dev.dunlin.controlplane.grpc.NodeCalls;
 import dev.dunlin.controlplane.grpc.NodeService;
 import dev.dunlin.controlplane.grpc.PendingConnections;
@@ -72,7 +78,7 @@ public final class ControlPlane implements AutoCloseable {
     private final Optional<Reconciler> reconciler;
     private final Renewals renewals;
     private final Optional<PendingConnections> pendingConnections;
-    private @Nullable ClusterPoller poller;
+    private final ClusterPoller poller;
     private @Nullable HttpPages pages;
     private volatile boolean ready;
 
@@ -87,7 +93,8 @@ public final class ControlPlane implements AutoCloseable {
             GrpcListener listener,
             Renewals renewals,
             @Nullable InetSocketAddress httpAddress,
-            Optional<DesiredState> desiredState)
+            Optional<DesiredState> desiredState,
+            boolean polls)
             throws IOException {
         this.renewals = renewals;
         pendingConnections = listener.pendingConnections();
@@ -120,6 +127,10 @@ public final class ControlPlane implements AutoCloseable {
                                 wanted.platform(),
                                 Pacer.SYSTEM,
                                 Executors::newVirtualThreadPerTaskExecutor));
+        var eventLog = new EventLog(dataDirectory);
+        var events = new EventRecorder(eventLog, System::currentTimeMillis);
+        runner.onChange(events::workflowChanged);
+        poller = new ClusterPoller(changes, runner, events);
         AccessInterceptor access = listener.access();
         List<BindableService> services =
                 List.of(
@@ -131,9 +142,14 @@ public final class ControlPlane implements AutoCloseable {
                                 changes,
                                 new NodeCalls(
                                         client,
-                                        new Round(Executors::newVirtualThreadPerTaskExecutor))),
+                                        new Round(Executors::newVirtualThreadPerTaskExecutor),
+                                        events)),
                         new PlanService(changes),
-                        new WorkflowService(changes, runner, access),
+                        new WorkflowService(changes, runner, access, events),
+                        new ConfigurationService(changes),
+                        new MaintenanceService(changes, reconciler.isPresent()),
+                        new LoadService(changes),
+                        new EventService(eventLog, poller::poll),
                         new FailoverService(changes),
                         new DurabilityService(changes),
                         new CheckService(changes, runner),
@@ -144,7 +160,6 @@ public final class ControlPlane implements AutoCloseable {
         if (httpAddress != null) {
             var registry = new PrometheusRegistry();
             pages = new HttpPages(httpAddress, registry, () -> ready);
-            poller = new ClusterPoller(changes, runner);
             var gauges = new Gauges(registry);
             ClusterMetrics.register(gauges, poller);
             WorkflowMetrics.register(gauges, runner);
@@ -154,6 +169,9 @@ public final class ControlPlane implements AutoCloseable {
         server = builder.executor(calls).maxInboundMessageSize(MESSAGE_BYTES_MAX).build();
         runner.resume();
         server.start();
+        if (polls) {
+            poller.start();
+        }
         reconciler.ifPresent(Reconciler::start);
         ready = true;
     }
@@ -173,7 +191,8 @@ public final class ControlPlane implements AutoCloseable {
                     GrpcListener.of(options, renewals),
                     renewals,
                     options.httpListen(),
-                    desiredState);
+                    desiredState,
+                    true);
         } catch (IOException e) {
             renewals.close();
             throw e;
@@ -193,7 +212,8 @@ public final class ControlPlane implements AutoCloseable {
                     GrpcListener.inProcess(name),
                     renewals,
                     null,
-                    Optional.empty());
+                    Optional.empty(),
+                    false);
         } catch (IOException e) {
             renewals.close();
             throw e;
@@ -215,9 +235,7 @@ public final class ControlPlane implements AutoCloseable {
     public void close() {
         ready = false;
         health.enterTerminalState();
-        if (poller != null) {
-            poller.close();
-        }
+        poller.close();
         reconciler.ifPresent(Reconciler::close);
         runner.close();
         server.shutdown();

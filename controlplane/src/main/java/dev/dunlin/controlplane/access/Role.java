@@ -9,11 +9,11 @@ import java.util.Optional;
 public enum Role {
     /// May only ask whether the control plane is healthy.
     NONE,
-    /// May read status, findings, plans and workflows.
+    /// May read status, findings, plans, workflows, events, load and the configuration without its secrets.
     VIEWER,
-    /// May migrate slots and fail over.
+    /// May migrate slots, fail over, drain and restart nodes, and scan for big keys.
     OPERATOR,
-    /// May create the cluster, add and remove nodes, change the durability, accept a loss, and send any command to the nodes.
+    /// May create the cluster, add and remove nodes, change the configuration and the durability, accept a loss, and send any command to the nodes.
     ADMIN;
 
     /// {@return the role that is written as `word`}

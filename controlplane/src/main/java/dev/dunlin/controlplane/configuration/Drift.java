@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// An item that is not the same on all nodes.
@@ -55,23 +56,35 @@ public record Drift(ConfigItem item, List<Variant> variants) {
 
     private static List<Variant> variants(
             ConfigItem item, Map<HostPort, NodeConfiguration> nodes, Set<HostPort> primaries) {
+        return variants(
+                item,
+                nodes,
+                primaries,
+                text ->
+                        item.kind() == ConfigItem.Kind.SETTING
+                                ? SharedSettings.comparable(item.name(), text)
+                                : text);
+    }
+
+    /// {@return the nodes that have each value of an item, the largest group first}
+    ///
+    /// @param compared turns a value into the text that is compared
+    public static List<Variant> variants(
+            ConfigItem item,
+            Map<HostPort, NodeConfiguration> nodes,
+            Set<HostPort> primaries,
+            UnaryOperator<String> compared) {
         var byValue = new LinkedHashMap<Optional<String>, List<HostPort>>();
         nodes.forEach((address, node) -> {
             var value = Optional.ofNullable(node.values().get(item));
-            boolean compared =
+            boolean counts =
                     switch (item.kind()) {
                         case SETTING -> value.isPresent();
                         case USER -> true;
                         case LIBRARY -> primaries.contains(address);
                     };
-            if (compared && node.shows(item.kind())) {
-                byValue.computeIfAbsent(
-                                item.kind() == ConfigItem.Kind.SETTING
-                                        ? value.map(text ->
-                                                SharedSettings.comparable(item.name(), text))
-                                        : value,
-                                _ -> new ArrayList<>())
-                        .add(address);
+            if (counts && node.shows(item.kind())) {
+                byValue.computeIfAbsent(value.map(compared), _ -> new ArrayList<>()).add(address);
             }
         });
         return byValue.entrySet().stream()

@@ -38,6 +38,11 @@ public final class SharedSettings {
         return !PER_NODE.matcher(name).matches();
     }
 
+    /// {@return whether the stored configuration may have the directive} Nodes may differ in `maxclients`, but need not.
+    public static boolean isStorable(String name) {
+        return isShared(name) || name.equals("maxclients");
+    }
+
     /// {@return whether the directive is also copied between different programs or releases}
     static boolean isPortable(String name) {
         return OF_APPLICATIONS.contains(name);

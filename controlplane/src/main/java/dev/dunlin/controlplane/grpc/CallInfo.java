@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
 /// @param method such as `NodeService/Add`
 /// @param certificate the subject of the caller's certificate, empty without one
 record CallInfo(String method, Caller caller, String address, String certificate) {
+    private static final String IN_PROCESS = "in-process";
+
     static CallInfo of(ServerCall<?, ?> call, Caller caller) {
         return new CallInfo(
                 shortName(call.getMethodDescriptor()),
                 caller,
-                address(call).map(InetAddress::getHostAddress).orElse("in-process"),
+                address(call).map(InetAddress::getHostAddress).orElse(IN_PROCESS),
                 subject(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
     }
 
@@ -43,6 +45,13 @@ record CallInfo(String method, Caller caller, String address, String certificate
         } catch (SSLPeerUnverifiedException _) {
             return "";
         }
+    }
+
+    /// {@return who has made the call, for people}
+    String who() {
+        return address.equals(IN_PROCESS)
+                ? System.getProperty("user.name", "") + " with --seed"
+                : caller.name() + " from " + address;
     }
 
     /// {@return the fields of a line in the log}

@@ -3,7 +3,9 @@ package dev.dunlin.controlplane.grpc;
 
 import dev.dunlin.controlplane.v1.ChangeOptions;
 import dev.dunlin.controlplane.v1.ChangeResponse;
+import dev.dunlin.controlplane.workflow.BackoffLimits;
 import dev.dunlin.controlplane.workflow.Changes;
+import dev.dunlin.controlplane.workflow.Order;
 import dev.dunlin.controlplane.workflow.Plan;
 import dev.dunlin.controlplane.workflow.Refused;
 
@@ -28,11 +30,42 @@ final class ChangeCalls {
             var workflow =
                     changes.start(
                             plan,
-                            options.getRequestId(),
-                            options.getReason(),
-                            options.getSlotsPerSecondMax());
+                            order(
+                                    options.getRequestId(),
+                                    options.getReason(),
+                                    options.getSlotsPerSecondMax(),
+                                    options.getBackoff()));
             response.setWorkflow(ProtoMapper.workflow(workflow.status()));
         }
         return response.build();
+    }
+
+    /// {@return the order of the current call}
+    static Order order(
+            String requestId,
+            String reason,
+            int slotsPerSecondMax,
+            dev.dunlin.controlplane.v1.BackoffLimits given)
+            throws Refused {
+        var limits =
+                new BackoffLimits(
+                        given.hasLatencyRiseMs()
+                                ? given.getLatencyRiseMs()
+                                : BackoffLimits.DEFAULT.latencyRiseMs(),
+                        given.hasReplicaLagBytes()
+                                ? given.getReplicaLagBytes()
+                                : BackoffLimits.DEFAULT.replicaLagBytes());
+        if (limits.latencyRiseMs() < 0 || limits.replicaLagBytes() < 0) {
+            throw new Refused(
+                    Refused.Code.INVALID,
+                    "a limit of latency or lag must be 0 (none) or more",
+                    "clusterctl rebalance --help");
+        }
+        return new Order(
+                requestId,
+                reason,
+                AccessInterceptor.currentCall().who(),
+                slotsPerSecondMax,
+                limits);
     }
 }

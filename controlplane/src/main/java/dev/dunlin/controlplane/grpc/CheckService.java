@@ -10,6 +10,7 @@ import dev.dunlin.controlplane.v1.RunCheckResponse;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.WorkflowRunner;
 import io.grpc.stub.StreamObserver;
+import java.util.stream.Stream;
 
 /// `CheckService` of the API.
 public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
@@ -33,7 +34,11 @@ public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
                     DurabilityMapper.of(snapshot).ifPresent(response::setDurability);
                     HealthChecks.run(snapshot, !runner.running().isEmpty())
                             .forEach(finding -> response.addFindings(ProtoMapper.finding(finding)));
-                    ConfigurationChecks.run(snapshot.topology(), changes.configurations(snapshot))
+                    var configurations = changes.configurations(snapshot);
+                    Stream.concat(
+                                    ConfigurationChecks.run(snapshot.topology(), configurations)
+                                            .stream(),
+                                    ConfigurationChecks.unread(snapshot, configurations).stream())
                             .forEach(finding -> response.addFindings(ProtoMapper.finding(finding)));
                     return response.build();
                 });

@@ -77,7 +77,11 @@ public final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplB
         ClusterSnapshot snapshot = changes.snapshot();
         var running = runner.running();
         return ProtoMapper.status(
-                snapshot, HealthChecks.run(snapshot, !running.isEmpty()), running, upkeep.get());
+                snapshot,
+                HealthChecks.run(snapshot, !running.isEmpty()),
+                running,
+                upkeep.get(),
+                changes.drained(snapshot));
     }
 
     @Override

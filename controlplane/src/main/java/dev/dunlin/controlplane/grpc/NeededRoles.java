@@ -19,6 +19,12 @@ final class NeededRoles {
                     V1 + "CheckService/Run",
                     V1 + "ClusterService/GetStatus",
                     V1 + "ClusterService/WatchStatus",
+                    V1 + "ConfigurationService/Get",
+                    V1 + "ConfigurationService/List",
+                    V1 + "EventService/List",
+                    V1 + "EventService/Watch",
+                    V1 + "LoadService/Get",
+                    V1 + "MaintenanceService/GetNodesNeeded",
                     V1 + "NodeService/GetKeyLocation",
                     V1 + "NodeService/List",
                     V1 + "PlanService/Get",
@@ -27,6 +33,10 @@ final class NeededRoles {
                     V1 + "WorkflowService/Watch" ->
                     Role.VIEWER;
             case V1 + "FailoverService/Execute",
+                    V1 + "LoadService/FindBigKeys",
+                    V1 + "MaintenanceService/Drain",
+                    V1 + "MaintenanceService/Restart",
+                    V1 + "MaintenanceService/Uncordon",
                     V1 + "PlanService/Propose",
                     V1 + "WorkflowService/Start",
                     V1 + "WorkflowService/Cancel",
@@ -36,9 +46,15 @@ final class NeededRoles {
                     V1 + "WorkflowService/Retry" ->
                     Role.OPERATOR;
             // Even a dry run sends the nodes' password to an address that the caller has chosen.
-            case V1 + "ClusterService/Create", V1 + "NodeService/Add", V1 + "NodeService/Remove" ->
+            case V1 + "ClusterService/Create",
+                    V1 + "MaintenanceService/Replace",
+                    V1 + "MaintenanceService/Scale",
+                    V1 + "NodeService/Add",
+                    V1 + "NodeService/Remove" ->
                     Role.ADMIN;
             case V1 + "NodeService/Call",
+                    V1 + "ConfigurationService/Change",
+                    V1 + "ConfigurationService/ReadLibrary",
                     V1 + "DurabilityService/Set",
                     V1 + "DurabilityService/AcceptLoss" ->
                     Role.ADMIN;
@@ -49,8 +65,23 @@ final class NeededRoles {
     /// {@return who may start, cancel, limit, pause, resume and retry a workflow with this `kind`}
     static Role toSteer(Plan.Kind kind) {
         return switch (kind) {
-            case REBALANCE_SLOTS, MIGRATE_SLOTS, FAILOVER -> Role.OPERATOR;
-            case CREATE_CLUSTER, ADD_NODE, REMOVE_NODE, SET_DURABILITY, ACCEPT_LOSS -> Role.ADMIN;
+            case REBALANCE_SLOTS,
+                    MIGRATE_SLOTS,
+                    FAILOVER,
+                    RESTART,
+                    DRAIN,
+                    UNCORDON,
+                    SPREAD_REPLICAS ->
+                    Role.OPERATOR;
+            case CREATE_CLUSTER,
+                    ADD_NODE,
+                    REMOVE_NODE,
+                    SET_DURABILITY,
+                    ACCEPT_LOSS,
+                    CHANGE_CONFIGURATION,
+                    REPLACE_NODE,
+                    SCALE ->
+                    Role.ADMIN;
         };
     }
 }

@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.grpc;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
+import dev.dunlin.controlplane.events.EventRecorder;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.Reply;
@@ -17,6 +18,7 @@ import dev.dunlin.controlplane.v1.NodeReply;
 import dev.dunlin.controlplane.v1.NodeRole;
 import dev.dunlin.controlplane.v1.ReplyArray;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -26,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// Sends an operator's command to many nodes at once, and translates the replies.
 ///
 /// Thread: any; it blocks until all nodes have answered.
-public record NodeCalls(NodeClient client, Round round) {
+public record NodeCalls(NodeClient client, Round round, EventRecorder events) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCalls.class);
 
     /// A gRPC client accepts messages of 4 MiB by default.
@@ -56,6 +58,10 @@ public record NodeCalls(NodeClient client, Round round) {
                     request.getWords(0).toStringUtf8(),
                     roles.size(),
                     AccessInterceptor.currentCall());
+            events.ordered(
+                    roles.size() + " nodes",
+                    "command " + request.getWords(0).toStringUtf8().toUpperCase(Locale.ROOT),
+                    AccessInterceptor.currentCall().who());
             replies = round.ask(roles.keySet(), node -> call(node, words));
         }
         var response = CallResponse.newBuilder();

@@ -61,10 +61,12 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
     public void list(ListNodesRequest request, StreamObserver<ListNodesResponse> observer) {
         Replies.unary(
                 observer,
-                () ->
-                        ListNodesResponse.newBuilder()
-                                .addAllNodes(ProtoMapper.nodes(changes.snapshot()))
-                                .build());
+                () -> {
+                    ClusterSnapshot snapshot = changes.snapshot();
+                    return ListNodesResponse.newBuilder()
+                            .addAllNodes(ProtoMapper.nodes(snapshot, changes.drained(snapshot)))
+                            .build();
+                });
     }
 
     @Override
@@ -96,7 +98,7 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
                             .ownerOf(slot)
                             .map(owner -> owner.id().value())
                             .ifPresent(owner ->
-                                    ProtoMapper.nodes(snapshot).stream()
+                                    ProtoMapper.nodes(snapshot, changes.drained(snapshot)).stream()
                                             .filter(node ->
                                                     node.getId().equals(owner)
                                                             || node.getPrimaryId().equals(owner))

@@ -5,12 +5,15 @@ import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.v1.GetPlanRequest;
+import dev.dunlin.controlplane.v1.LoadMetric;
 import dev.dunlin.controlplane.v1.Plan;
 import dev.dunlin.controlplane.v1.PlanServiceGrpc;
 import dev.dunlin.controlplane.v1.ProposePlanRequest;
 import dev.dunlin.controlplane.v1.RebalanceGoal;
 import dev.dunlin.controlplane.v1.ReshardGoal;
 import dev.dunlin.controlplane.workflow.Changes;
+import dev.dunlin.controlplane.workflow.LoadChanges;
+import dev.dunlin.controlplane.workflow.Maintenance;
 import dev.dunlin.controlplane.workflow.Refused;
 import io.grpc.stub.StreamObserver;
 import java.util.HashMap;
@@ -18,6 +21,8 @@ import java.util.List;
 
 /// `PlanService` of the API.
 public final class PlanService extends PlanServiceGrpc.PlanServiceImplBase {
+    private static final int WINDOW_MS_DEFAULT = 5000;
+
     private final Changes changes;
 
     public PlanService(Changes changes) {
@@ -29,11 +34,15 @@ public final class PlanService extends PlanServiceGrpc.PlanServiceImplBase {
         Replies.unary(observer, () -> ProtoMapper.plan(plan(request)));
     }
 
-    private dev.dunlin.controlplane.workflow.Plan plan(ProposePlanRequest request) throws Refused {
+    private dev.dunlin.controlplane.workflow.Plan plan(ProposePlanRequest request)
+            throws Refused, InterruptedException {
         return switch (request.getGoalCase()) {
             case RESHARD -> reshard(request.getReshard());
             case REBALANCE -> rebalance(request.getRebalance());
             case UNDO -> changes.undo(request.getUndo().getWorkflowId());
+            case ISOLATE_SLOT ->
+                    new LoadChanges(changes).isolate(request.getIsolateSlot().getSlot());
+            case SPREAD_REPLICAS -> new Maintenance(changes).spreadReplicas();
             case GOAL_NOT_SET ->
                     throw new Refused(
                             Refused.Code.INVALID, "the plan needs a goal", "clusterctl --help");
@@ -48,9 +57,21 @@ public final class PlanService extends PlanServiceGrpc.PlanServiceImplBase {
                 slots(goal.getSlotsList()));
     }
 
-    private dev.dunlin.controlplane.workflow.Plan rebalance(RebalanceGoal goal) throws Refused {
+    private dev.dunlin.controlplane.workflow.Plan rebalance(RebalanceGoal goal)
+            throws Refused, InterruptedException {
         var weights = new HashMap<String, Double>();
         goal.getWeightsList().forEach(weight -> weights.put(weight.getNode(), weight.getWeight()));
+        if (goal.getBy() != LoadMetric.LOAD_METRIC_UNSPECIFIED) {
+            return new LoadChanges(changes)
+                    .rebalance(
+                            LoadService.metric(goal.getBy()),
+                            goal.getWindowMs() == 0 ? WINDOW_MS_DEFAULT : goal.getWindowMs(),
+                            weights,
+                            goal.hasThreshold()
+                                    ? goal.getThreshold()
+                                    : LoadChanges.THRESHOLD_DEFAULT,
+                            goal.getSkipEmpty());
+        }
         return changes.rebalance(
                 weights,
                 goal.hasThreshold() ? goal.getThreshold() : Changes.THRESHOLD_DEFAULT,

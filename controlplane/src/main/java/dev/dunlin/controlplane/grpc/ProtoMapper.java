@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.OpenSlot;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
@@ -25,7 +26,10 @@ import dev.dunlin.controlplane.v1.WorkflowState;
 import dev.dunlin.controlplane.workflow.Step;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 
 /// Converts domain values to messages of the API.
 final class ProtoMapper {
@@ -47,7 +51,8 @@ final class ProtoMapper {
             ClusterSnapshot snapshot,
             List<dev.dunlin.controlplane.health.Finding> findings,
             List<dev.dunlin.controlplane.workflow.Workflow.Status> running,
-            String upkeep) {
+            String upkeep,
+            Set<NodeId> drained) {
         var topology = snapshot.topology();
         boolean healthy =
                 findings.stream()
@@ -72,7 +77,7 @@ final class ProtoMapper {
                         .setOpenSlots(openSlots(snapshot))
                         .setCurrentEpoch(epoch)
                         .setUpkeep(upkeep)
-                        .addAllNodes(nodes(snapshot));
+                        .addAllNodes(nodes(snapshot, drained));
         DurabilityMapper.of(snapshot).ifPresent(status::setDurability);
         findings.forEach(finding -> status.addFindings(finding(finding)));
         running.forEach(workflow -> status.addRunning(workflow(workflow)));
@@ -89,24 +94,22 @@ final class ProtoMapper {
 
     /// {@return primaries in order of their slots, each followed by its replicas, then all other
     /// nodes}
-    static List<Node> nodes(ClusterSnapshot snapshot) {
+    static List<Node> nodes(ClusterSnapshot snapshot, Set<NodeId> drained) {
         Topology topology = snapshot.topology();
-        var nodes = new ArrayList<Node>();
+        var ordered = new LinkedHashMap<NodeId, ClusterNode>();
         for (ClusterNode primary : topology.primaries()) {
-            nodes.add(node(snapshot, primary));
+            ordered.put(primary.id(), primary);
             topology.replicasOf(primary.id()).stream()
                     .sorted(Comparator.comparing(ClusterNode::name))
-                    .forEach(replica -> nodes.add(node(snapshot, replica)));
+                    .forEach(replica -> ordered.put(replica.id(), replica));
         }
-        for (ClusterNode node : topology.nodes()) {
-            if (nodes.stream().noneMatch(seen -> seen.getId().equals(node.id().value()))) {
-                nodes.add(node(snapshot, node));
-            }
-        }
-        return nodes;
+        topology.nodes().forEach(node -> ordered.putIfAbsent(node.id(), node));
+        return ordered.values().stream()
+                .map(node -> node(snapshot, node, drained.contains(node.id())))
+                .toList();
     }
 
-    private static Node node(ClusterSnapshot snapshot, ClusterNode node) {
+    private static Node node(ClusterSnapshot snapshot, ClusterNode node, boolean drained) {
         HostPort address = node.address();
         var message =
                 Node.newBuilder()
@@ -118,7 +121,8 @@ final class ProtoMapper {
                         .setHealth(health(snapshot, node))
                         .addAllSlots(ranges(node.slots()))
                         .setSlotCount(node.slots().count())
-                        .setConfigEpoch(node.configEpoch());
+                        .setConfigEpoch(node.configEpoch())
+                        .setDrained(drained);
         if (node.hostname() != null) {
             message.setHostname(node.hostname());
         }
@@ -139,6 +143,8 @@ final class ProtoMapper {
                     .setMaxMemoryBytes(report.get().number("maxmemory", 0))
                     .setMaxMemoryPolicy(report.get().info().getOrDefault("maxmemory_policy", ""))
                     .setEvictedKeys(report.get().number("evicted_keys", 0))
+                    .setDunlinVersion(report.get().info().getOrDefault("dunlin_version", ""))
+                    .setZone(snapshot.placeOf(node).zone())
                     .setVersion(report.get().info().getOrDefault("redis_version", ""));
             if (!node.isPrimary()) {
                 message.setReplicationLinkUp(
@@ -232,23 +238,21 @@ final class ProtoMapper {
                         .addAllWarnings(plan.warnings())
                         .setSlotsToMove(plan.slotsToMove())
                         .setKeysToMove(plan.keysToMove());
-        for (Step.MigrateSlots move : plan.moves()) {
-            message.addMoves(
-                    Move.newBuilder()
-                            .setSourceId(move.source().primary().value())
-                            .setSourceAddress(move.sourceName())
-                            .setTargetId(move.target().primary().value())
-                            .setTargetAddress(move.targetName())
-                            .addAllSlots(ranges(move.slots()))
-                            .setSlotCount(move.slots().count()));
-        }
+        message.addAllMoves(moves(plan))
+                .setBytesToMove(plan.bytesToMove())
+                .setEtaSeconds(plan.etaSeconds())
+                .setMetric(LoadService.metric(plan.metric()));
+        plan.stepsOf(Step.ForgetNode.class)
+                .forEach(forget -> message.addLeavingAddresses(forget.node().address().toString()));
         for (var shard : plan.shards()) {
             message.addShards(
                     ShardChange.newBuilder()
                             .setPrimaryId(shard.primary().value())
                             .setPrimaryAddress(shard.address())
                             .setSlotsBefore(shard.slotsBefore())
-                            .setSlotsAfter(shard.slotsAfter()));
+                            .setSlotsAfter(shard.slotsAfter())
+                            .setLoadBefore(shard.loadBefore())
+                            .setLoadAfter(shard.loadAfter()));
         }
         for (Step step : plan.steps()) {
             message.addSteps(step.text());
@@ -257,6 +261,20 @@ final class ProtoMapper {
             }
         }
         return message.build();
+    }
+
+    static List<Move> moves(dev.dunlin.controlplane.workflow.Plan plan) {
+        return plan.moves().stream()
+                .map(move ->
+                        Move.newBuilder()
+                                .setSourceId(move.source().primary().value())
+                                .setSourceAddress(move.sourceName())
+                                .setTargetId(move.target().primary().value())
+                                .setTargetAddress(move.targetName())
+                                .addAllSlots(ranges(move.slots()))
+                                .setSlotCount(move.slots().count())
+                                .build())
+                .toList();
     }
 
     static Workflow workflow(dev.dunlin.controlplane.workflow.Workflow.Status status) {
@@ -280,6 +298,7 @@ final class ProtoMapper {
                         .setProgress(progress(status.progress()))
                         .setSlotsPerSecondMax(status.slotsPerSecondMax())
                         .setPaused(status.paused())
+                        .setCaller(status.order().caller())
                         .setCursor(status.cursor());
         var failure = status.failure();
         if (failure != null) {
@@ -305,7 +324,8 @@ final class ProtoMapper {
                         .setKeysTotal(progress.keysTotal())
                         .setKeysPerSecond(progress.keysPerSecond())
                         .setSlotsPerSecond(progress.slotsPerSecond())
-                        .setStallReason(progress.stallReason());
+                        .setStallReason(progress.stallReason())
+                        .setRestartAddress(Objects.toString(progress.toRestart(), ""));
         var eta = progress.eta();
         if (eta != null) {
             message.setEta(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import dev.dunlin.controlplane.events.EventRecorder;
 import dev.dunlin.controlplane.v1.CancelWorkflowRequest;
 import dev.dunlin.controlplane.v1.GetWorkflowRequest;
 import dev.dunlin.controlplane.v1.LimitWorkflowRequest;
@@ -17,6 +18,7 @@ import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.Refused;
 import dev.dunlin.controlplane.workflow.WorkflowRunner;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 
 /// `WorkflowService` of the API.
 public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceImplBase {
@@ -35,8 +37,14 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
     private final Changes changes;
     private final WorkflowRunner runner;
     private final AccessInterceptor access;
+    private final EventRecorder events;
 
-    public WorkflowService(Changes changes, WorkflowRunner runner, AccessInterceptor access) {
+    public WorkflowService(
+            Changes changes,
+            WorkflowRunner runner,
+            AccessInterceptor access,
+            EventRecorder events) {
+        this.events = events;
         this.changes = changes;
         this.runner = runner;
         this.access = access;
@@ -63,16 +71,25 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
                     return ProtoMapper.workflow(
                             changes.start(
                                             plan,
-                                            request.getRequestId(),
-                                            request.getReason(),
-                                            request.getSlotsPerSecondMax())
+                                            ChangeCalls.order(
+                                                    request.getRequestId(),
+                                                    request.getReason(),
+                                                    request.getSlotsPerSecondMax(),
+                                                    request.getBackoff()))
                                     .status());
                 });
     }
 
     @Override
     public void get(GetWorkflowRequest request, StreamObserver<Workflow> observer) {
-        Replies.unary(observer, () -> ProtoMapper.workflow(find(request.getId()).status()));
+        Replies.unary(
+                observer,
+                () -> {
+                    var status = find(request.getId()).status();
+                    return ProtoMapper.workflow(status).toBuilder()
+                            .addAllMoves(ProtoMapper.moves(status.plan()))
+                            .build();
+                });
     }
 
     private dev.dunlin.controlplane.workflow.Workflow find(String id) throws Refused {
@@ -84,10 +101,23 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
                                 "clusterctl workflow list"));
     }
 
-    /// {@return `id`, if the caller may steer that workflow}
-    private String steerable(String id) throws Refused {
-        access.requireRoleFor(find(id).status().plan().kind());
-        return id;
+    /// Changes a workflow.
+    @FunctionalInterface
+    private interface Steering {
+        dev.dunlin.controlplane.workflow.Workflow run() throws Refused, IOException;
+    }
+
+    /// Carries out an order if the caller may steer that workflow, and records it.
+    private void steer(
+            String id, String action, StreamObserver<Workflow> observer, Steering steering) {
+        Replies.unary(
+                observer,
+                () -> {
+                    access.requireRoleFor(find(id).status().plan().kind());
+                    var status = steering.run().status();
+                    events.ordered(id, action, AccessInterceptor.currentCall().who());
+                    return ProtoMapper.workflow(status);
+                });
     }
 
     @Override
@@ -128,45 +158,30 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
 
     @Override
     public void cancel(CancelWorkflowRequest request, StreamObserver<Workflow> observer) {
-        Replies.unary(
-                observer,
-                () -> ProtoMapper.workflow(runner.cancel(steerable(request.getId())).status()));
+        steer(request.getId(), "cancel", observer, () -> runner.cancel(request.getId()));
     }
 
     @Override
     public void limit(LimitWorkflowRequest request, StreamObserver<Workflow> observer) {
-        Replies.unary(
+        steer(
+                request.getId(),
+                "limit of " + request.getSlotsPerSecondMax() + " slots a second",
                 observer,
-                () ->
-                        ProtoMapper.workflow(
-                                runner.limit(
-                                                steerable(request.getId()),
-                                                request.getSlotsPerSecondMax())
-                                        .status()));
+                () -> runner.limit(request.getId(), request.getSlotsPerSecondMax()));
     }
 
     @Override
     public void retry(RetryWorkflowRequest request, StreamObserver<Workflow> observer) {
-        Replies.unary(
-                observer,
-                () -> ProtoMapper.workflow(runner.retry(steerable(request.getId())).status()));
+        steer(request.getId(), "retry", observer, () -> runner.retry(request.getId()));
     }
 
     @Override
     public void pause(PauseWorkflowRequest request, StreamObserver<Workflow> observer) {
-        Replies.unary(
-                observer,
-                () ->
-                        ProtoMapper.workflow(
-                                runner.pause(steerable(request.getId()), true).status()));
+        steer(request.getId(), "pause", observer, () -> runner.pause(request.getId(), true));
     }
 
     @Override
     public void resume(ResumeWorkflowRequest request, StreamObserver<Workflow> observer) {
-        Replies.unary(
-                observer,
-                () ->
-                        ProtoMapper.workflow(
-                                runner.pause(steerable(request.getId()), false).status()));
+        steer(request.getId(), "resume", observer, () -> runner.pause(request.getId(), false));
     }
 }

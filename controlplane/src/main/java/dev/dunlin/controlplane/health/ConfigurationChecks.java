@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.health;
 import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.controlplane.configuration.Drift;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.topology.Topology;
 import java.util.ArrayList;
@@ -86,11 +87,31 @@ public final class ConfigurationChecks {
                 : named + " and " + (nodes.size() - NODES_NAMED_MAX) + " more";
     }
 
+    /// These commands store the item, and set it on every node.
     private static String remedy(ConfigItem item) {
         return switch (item.kind()) {
-            case SETTING -> "clusterctl call CONFIG SET " + item.name() + " VALUE";
-            case USER -> "clusterctl call ACL SETUSER USER reset RULES...";
-            case LIBRARY -> "clusterctl call --primaries --stdin FUNCTION LOAD REPLACE <FILE";
+            case SETTING -> "clusterctl config set " + item.name() + "=VALUE";
+            case USER ->
+                    item.name().equals("default")
+                            ? "clusterctl call ACL GETUSER default"
+                            : "clusterctl user set NAME [RULES...]";
+            case LIBRARY -> "clusterctl function set FILE";
         };
+    }
+
+    /// {@return a finding if members that have answered the snapshot are missing in `nodes`}
+    public static List<Finding> unread(
+            ClusterSnapshot snapshot, Map<HostPort, NodeConfiguration> nodes) {
+        List<HostPort> missing = snapshot.answering(node -> !nodes.containsKey(node.address()));
+        return missing.isEmpty()
+                ? List.of()
+                : List.of(
+                        new Finding(
+                                Finding.Check.CONFIGURATION_UNKNOWN,
+                                Finding.Severity.INFO,
+                                "cluster",
+                                "not compared, because it could not be read: the configuration of "
+                                        + names(missing),
+                                "clusterctl check"));
     }
 }

@@ -37,6 +37,9 @@ public record Finding(
         MIXED_DURABILITY,
         MIXED_STRENGTHS,
         CONFIGURATION_DRIFT,
-        CONFIGURATION_UNKNOWN
+        CONFIGURATION_UNKNOWN,
+        CONFIGURATION_OUTDATED,
+        SHARED_ZONE,
+        TTLS_HELD
     }
 }

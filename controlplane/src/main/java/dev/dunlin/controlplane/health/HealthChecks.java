@@ -9,16 +9,15 @@ import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
+import dev.dunlin.controlplane.nodeclient.Info;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Topology;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -55,6 +54,7 @@ public final class HealthChecks {
         checks.replicas();
         checks.balance();
         checks.versions();
+        checks.findings.addAll(NodeChecks.run(snapshot, moving));
         checks.findings.addAll(DurabilityChecks.run(snapshot, moving));
         checks.findings.sort(Comparator.comparing(Finding::severity).reversed());
         return List.copyOf(checks.findings);
@@ -277,7 +277,7 @@ public final class HealthChecks {
                                         "clusterctl add-node --replica --primary "
                                                 + primary.name()));
             }
-            sharedHost(primary, replicas);
+
             for (ClusterNode replica : replicas) {
                 replicaLink(replica);
             }
@@ -310,32 +310,6 @@ public final class HealthChecks {
                         + " again (if it is gone for good: clusterctl remove-node "
                         + node.name()
                         + ")";
-    }
-
-    private void sharedHost(ClusterNode primary, List<ClusterNode> replicas) {
-        var hosts = new HashSet<String>();
-        topology.nodes().stream()
-                .filter(node -> node.address() != null)
-                .forEach(node -> hosts.add(Objects.requireNonNull(node.address()).host()));
-        boolean shared =
-                primary.address() != null
-                        && !replicas.isEmpty()
-                        && replicas.stream()
-                                .allMatch(node ->
-                                        node.address() != null
-                                                && node.address()
-                                                        .host()
-                                                        .equals(primary.address().host()));
-        if (shared && hosts.size() > 1) {
-            add(
-                    Check.SHARED_HOST,
-                    Severity.WARN,
-                    "shard of " + primary.name(),
-                    "all its copies are on one host",
-                    "clusterctl add-node --replica --primary "
-                            + primary.name()
-                            + " HOST:PORT (on another host)");
-        }
     }
 
     private void replicaLink(ClusterNode replica) {
@@ -382,7 +356,7 @@ public final class HealthChecks {
         var versions = new TreeMap<String, TreeSet<String>>();
         for (var report : snapshot.reports().entrySet()) {
             if (report.getValue() instanceof Report.Answered answered) {
-                String version = answered.info().getOrDefault("redis_version", "unknown");
+                String version = Info.version(answered.info());
                 versions.computeIfAbsent(version, _ -> new TreeSet<>())
                         .add(report.getKey().toString());
             }

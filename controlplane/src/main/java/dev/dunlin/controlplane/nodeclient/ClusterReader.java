@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,6 +65,10 @@ public final class ClusterReader {
             throw new IllegalArgumentException("no node to ask");
         }
         throw last;
+    }
+
+    public Round round() {
+        return round;
     }
 
     /// {@return the configuration of each node that answers}
@@ -155,12 +158,17 @@ public final class ClusterReader {
             }
         }
         var owners = owners(views);
+        Map<NodeId, Set<Integer>> failureFlags = failureFlags(views);
         var nodes = new ArrayList<ClusterNode>();
         for (ClusterNode node : known.values()) {
             if (node.flags().isHandshake()) {
                 continue;
             }
-            nodes.add(joined(node, owners.getOrDefault(node.id(), SlotSet.EMPTY), views));
+            nodes.add(
+                    joined(
+                            node,
+                            owners.getOrDefault(node.id(), SlotSet.EMPTY),
+                            failureFlags.getOrDefault(node.id(), Set.of())));
         }
         return new Topology(nodes);
     }
@@ -189,20 +197,22 @@ public final class ClusterReader {
         return owners;
     }
 
-    private static ClusterNode joined(
-            ClusterNode node, SlotSet slots, List<List<ClusterNode>> views) {
-        var flags = new LinkedHashSet<Integer>();
+    /// {@return the flags FAIL and PFAIL that each node has in the views of the others}
+    private static Map<NodeId, Set<Integer>> failureFlags(List<List<ClusterNode>> views) {
+        var flags = new HashMap<NodeId, Set<Integer>>();
         for (var view : views) {
             for (ClusterNode seen : view) {
-                if (seen.id().equals(node.id()) && !seen.flags().isMyself()) {
-                    if (seen.flags().isFailed()) {
-                        flags.add(NodeFlags.FAIL);
-                    } else if (seen.flags().isSuspected()) {
-                        flags.add(NodeFlags.PFAIL);
-                    }
+                if (!seen.flags().isMyself()
+                        && (seen.flags().isFailed() || seen.flags().isSuspected())) {
+                    flags.computeIfAbsent(seen.id(), _ -> new HashSet<>())
+                            .add(seen.flags().isFailed() ? NodeFlags.FAIL : NodeFlags.PFAIL);
                 }
             }
         }
+        return flags;
+    }
+
+    private static ClusterNode joined(ClusterNode node, SlotSet slots, Set<Integer> flags) {
         var joinedFlags = node.flags().without(NodeFlags.MYSELF);
         for (int flag : flags) {
             joinedFlags = joinedFlags.with(flag);

@@ -6,6 +6,7 @@ import dev.dunlin.clusterbus.model.OpenSlot;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.controlplane.topology.Place;
 import dev.dunlin.controlplane.topology.Topology;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,32 @@ public record ClusterSnapshot(Topology topology, Map<HostPort, Report> reports) 
         return Optional.ofNullable(node.address())
                 .flatMap(this::answered)
                 .filter(answer -> answer.isOf(node.id()));
+    }
+
+    /// {@return a member's `INFO`; empty if it did not answer}
+    public Map<String, String> infoOf(ClusterNode node) {
+        return answerOf(node).map(Report.Answered::info).orElse(Map.of());
+    }
+
+    /// {@return where the node with this address runs}
+    public Place placeOf(HostPort address) {
+        return Place.of(address, answered(address).map(Report.Answered::info).orElse(Map.of()));
+    }
+
+    /// {@return where a member runs}
+    public Place placeOf(ClusterNode node) {
+        return node.address() == null ? new Place("", node.id().value()) : placeOf(node.address());
+    }
+
+    /// {@return whether a shard has replicas, and all its nodes are in one zone although the cluster has several}
+    public boolean isInOneZone(ClusterNode primary) {
+        List<ClusterNode> shard = topology.shardOf(primary);
+        Place place = placeOf(primary);
+        return shard.size() > 1
+                && shard.stream().allMatch(node -> placeOf(node).sharesZone(place))
+                && topology.nodes().stream()
+                        .map(this::placeOf)
+                        .anyMatch(other -> !other.zone().isEmpty() && !other.sharesZone(place));
     }
 
     /// {@return the addresses of the members that match and have answered}

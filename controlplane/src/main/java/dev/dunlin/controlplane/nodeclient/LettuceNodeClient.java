@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.nodeclient;
 
 import static dev.dunlin.controlplane.nodeclient.NodeConnections.CODEC;
 import static dev.dunlin.controlplane.nodeclient.NodeConnections.COMMAND_TIMEOUT;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.clusterbus.model.ConfigItem;
@@ -402,12 +403,35 @@ public final class LettuceNodeClient implements NodeClient {
 
     @Override
     public NodeConfiguration configuration(HostPort node) throws NodeException {
-        return new ConfigurationCommands(connections).read(node);
+        return new ConfigurationCommands(this).read(node);
     }
 
     @Override
     public void configure(HostPort node, ConfigItem item, String value) throws NodeException {
-        new ConfigurationCommands(connections).write(node, item, value);
+        new ConfigurationCommands(this).write(node, item, value);
+    }
+
+    @Override
+    public List<Reply> pipeline(HostPort node, int database, List<List<String>> commands)
+            throws NodeException {
+        var connection = connections.to(node, database);
+        var futures = new ArrayList<RedisFuture<Reply>>();
+        for (List<String> words : commands) {
+            var args = args();
+            words.subList(1, words.size()).forEach(word -> args.add(word.getBytes(ISO_8859_1)));
+            futures.add(
+                    connections.send(
+                            node,
+                            connection,
+                            new AnyCommand(words.getFirst().getBytes(ISO_8859_1)),
+                            new ReplyOutput(),
+                            args));
+        }
+        var replies = new ArrayList<Reply>();
+        for (RedisFuture<Reply> future : futures) {
+            replies.add(connections.await(node, connection, future, COMMAND_TIMEOUT));
+        }
+        return replies;
     }
 
     @Override

@@ -149,6 +149,21 @@ public interface NodeClient extends AutoCloseable {
     /// Gives the node an item with a value from [#configuration].
     void configure(HostPort node, ConfigItem item, String value) throws NodeException;
 
+    /// Sends commands in one pipeline. An error reply is not thrown. They must not change the state of the connection, which is shared.
+    ///
+    /// @param commands their words have one character for each byte
+    List<Reply> pipeline(HostPort node, int database, List<List<String>> commands)
+            throws NodeException;
+
+    /// Sends one command as [#pipeline] does, but throws an error reply.
+    default Reply ask(HostPort node, String... words) throws NodeException {
+        Reply reply = pipeline(node, 0, List.of(List.of(words))).getFirst();
+        if (reply instanceof Reply.Failed(String text)) {
+            throw NodeException.replied(node, text);
+        }
+        return reply;
+    }
+
     /// Sends any command on a connection of its own, so that it cannot change the state of a shared one. An error reply is not thrown.
     Reply call(HostPort node, List<byte[]> words) throws NodeException;
 

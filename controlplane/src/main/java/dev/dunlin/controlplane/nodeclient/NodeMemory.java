@@ -50,8 +50,7 @@ public record NodeMemory(
     }
 
     private static long number(Map<String, String> info, String field) {
-        String text = info.getOrDefault(field, "").strip();
-        return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
+        return Math.max(0, Info.number(info, field, 0));
     }
 
     /// {@return the memory in use once so many more bytes of data have been written}
@@ -67,6 +66,14 @@ public record NodeMemory(
     /// {@return whether so many bytes are more than 90% of a limit}
     public static boolean isTight(long bytes, long limitBytes) {
         return bytes > limitBytes - limitBytes / TIGHT_PART;
+    }
+
+    /// {@return how many bytes of data can be written before the node is nearly full}
+    public long roomBytes() {
+        return limitBytes == UNLIMITED
+                ? UNLIMITED
+                : Math.max(
+                        0, limitBytes - limitBytes / TIGHT_PART - usedBytes - backlogGrowthBytes);
     }
 
     /// {@return a sentence that compares what a node would need with its limit}

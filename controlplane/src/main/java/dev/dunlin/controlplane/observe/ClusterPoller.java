@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.observe;
 
+import dev.dunlin.controlplane.events.EventRecorder;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -16,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Polls the cluster every few seconds, so that a scrape never waits for a node, and frequent
-/// scrapes put no load on the nodes.
+/// scrapes put no load on the nodes. Events are found in these polls too.
 ///
 /// Thread: polls on its own thread; any thread may read the result.
 public final class ClusterPoller implements AutoCloseable {
@@ -29,15 +30,20 @@ public final class ClusterPoller implements AutoCloseable {
 
     private final Changes changes;
     private final WorkflowRunner runner;
+    private final EventRecorder events;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofVirtual().name("lookout").factory());
+                    Thread.ofVirtual().name("cluster-poller").factory());
     private volatile Poll last = new Poll(null, List.of(), 0);
 
-    /// Starts polling.
-    public ClusterPoller(Changes changes, WorkflowRunner runner) {
+    public ClusterPoller(Changes changes, WorkflowRunner runner, EventRecorder events) {
+        this.events = events;
         this.changes = changes;
         this.runner = runner;
+    }
+
+    /// Starts polling.
+    public void start() {
         var _ = timer.scheduleWithFixedDelay(this::poll, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 
@@ -45,14 +51,17 @@ public final class ClusterPoller implements AutoCloseable {
         return last;
     }
 
-    private void poll() {
+    /// Polls at once, and returns when that is done.
+    public synchronized void poll() {
         try {
             boolean moving = !runner.running().isEmpty();
             ClusterSnapshot snapshot = changes.snapshot();
+            moving |= !runner.running().isEmpty();
+            events.polled(snapshot, moving);
             last =
                     new Poll(
                             snapshot,
-                            HealthChecks.run(snapshot, moving || !runner.running().isEmpty()),
+                            HealthChecks.run(snapshot, moving),
                             System.currentTimeMillis());
         } catch (Refused | RuntimeException e) {
             boolean news = last.snapshot() != null || last.unixMs() == 0;

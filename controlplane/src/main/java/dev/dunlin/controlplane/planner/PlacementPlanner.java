@@ -6,17 +6,18 @@ import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.controlplane.topology.Place;
 import dev.dunlin.controlplane.topology.Topology;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
-/// Decides the role of each node, so that no shard loses all its copies with one host, if there are
-/// enough hosts.
+/// Decides the role of each node, so that no shard loses all its copies with one host or zone, if there are enough of them.
 public final class PlacementPlanner {
     /// Redis needs three primaries for a majority that survives one failure.
     public static final int PRIMARIES_MIN = 3;
@@ -46,10 +47,11 @@ public final class PlacementPlanner {
 
     /// {@return the roles of these nodes, `replicas` of them per primary}
     ///
-    /// Nodes are taken in the given order, from each host in turn. Nodes that are left over after
+    /// Nodes are taken in the given order, from each zone and host in turn. Nodes that are left over after
     /// whole shards become extra replicas. Throws `IllegalArgumentException` when this gives fewer
     /// than three primaries, or a node is named twice.
-    public static Placement place(List<HostPort> nodes, int replicas) {
+    public static Placement place(
+            List<HostPort> nodes, int replicas, Function<HostPort, Place> places) {
         if (new HashSet<>(nodes).size() < nodes.size()) {
             throw new IllegalArgumentException("a node is named twice");
         }
@@ -67,20 +69,15 @@ public final class PlacementPlanner {
                             + " primaries; a cluster needs at least "
                             + PRIMARIES_MIN);
         }
-        var ordered = alternatingHosts(nodes);
-        var primaries = ordered.subList(0, count);
-        var free = new ArrayList<>(ordered.subList(count, ordered.size()));
-        var assigned = new ArrayList<List<HostPort>>();
-        primaries.forEach(_ -> assigned.add(new ArrayList<>()));
-        for (int i = 0; !free.isEmpty(); i = (i + 1) % count) {
-            assigned.get(i).add(takeBest(free, primaries.get(i), assigned.get(i)));
-        }
-        partHosts(primaries, assigned);
-        var shards = new ArrayList<Shard>();
-        for (int i = 0; i < count; i++) {
-            shards.add(new Shard(primaries.get(i), assigned.get(i), share(i, count)));
-        }
-        return new Placement(shards, warnings(shards, nodes));
+        List<List<HostPort>> filled =
+                new ShardLayout(Collections.nCopies(count, List.of()), places)
+                        .fill(
+                                IntStream.range(0, count)
+                                        .mapToObj(i -> Math.ceilDiv(nodes.size() - i, count))
+                                        .toList(),
+                                nodes);
+        List<Shard> shards = given(filled).shards();
+        return new Placement(shards, warnings(shards, nodes, places));
     }
 
     /// {@return the roles of nodes whose shards are given: the first of each is its primary}
@@ -96,13 +93,16 @@ public final class PlacementPlanner {
         return new Placement(placed, List.of());
     }
 
-    /// {@return the primary that a new or orphaned replica on `host` should follow}
+    /// {@return the primary that a new or orphaned replica at `place` should follow}
     ///
-    /// The one with the fewest replicas; among equals one that has no copy on this host, then the
+    /// The one with the fewest replicas; among equals the one whose nodes are farthest from this place, then the
     /// one with the smallest first slot. Empty when there is no usable primary with slots.
     /// `excluded` is never chosen.
     public static Optional<ClusterNode> primaryForReplica(
-            Topology topology, String host, Optional<NodeId> excluded) {
+            Topology topology,
+            Place place,
+            Function<ClusterNode, Place> places,
+            Optional<NodeId> excluded) {
         return topology.primaries().stream()
                 .filter(ClusterNode::isUsablePrimary)
                 .filter(node -> !node.slots().isEmpty())
@@ -110,98 +110,11 @@ public final class PlacementPlanner {
                 .min(
                         Comparator.comparingInt(
                                         (ClusterNode node) -> topology.replicasOf(node.id()).size())
-                                .thenComparing(node -> hasCopyOn(topology, node, host)));
-    }
-
-    private static boolean hasCopyOn(Topology topology, ClusterNode primary, String host) {
-        return onHost(primary, host)
-                || topology.replicasOf(primary.id()).stream().anyMatch(node -> onHost(node, host));
-    }
-
-    private static boolean onHost(ClusterNode node, String host) {
-        return node.address() != null && node.address().host().equals(host);
-    }
-
-    private static List<HostPort> alternatingHosts(List<HostPort> nodes) {
-        var byHost = new LinkedHashMap<String, ArrayDeque<HostPort>>();
-        for (HostPort node : nodes) {
-            byHost.computeIfAbsent(node.host(), _ -> new ArrayDeque<>()).add(node);
-        }
-        var ordered = new ArrayList<HostPort>();
-        while (ordered.size() < nodes.size()) {
-            for (var queue : byHost.values()) {
-                if (!queue.isEmpty()) {
-                    ordered.add(queue.remove());
-                }
-            }
-        }
-        return ordered;
-    }
-
-    private static HostPort takeBest(
-            List<HostPort> free, HostPort primary, List<HostPort> siblings) {
-        for (HostPort node : free) {
-            boolean apart =
-                    !node.host().equals(primary.host())
-                            && siblings.stream().noneMatch(s -> s.host().equals(node.host()));
-            if (apart) {
-                free.remove(node);
-                return node;
-            }
-        }
-        for (HostPort node : free) {
-            if (!node.host().equals(primary.host())) {
-                free.remove(node);
-                return node;
-            }
-        }
-        return free.removeFirst();
-    }
-
-    /// Choosing the best replica for one primary after the other can leave the last one with a
-    /// replica on its own host. This swaps two replicas wherever fewer copies share a host
-    /// afterwards. Every swap lowers that number, so it ends.
-    private static void partHosts(List<HostPort> primaries, List<List<HostPort>> assigned) {
-        for (int i = 0; i < primaries.size(); i++) {
-            for (int a = 0; a < assigned.get(i).size(); a++) {
-                if (shared(primaries.get(i), assigned.get(i)) > 0) {
-                    swapWithAny(primaries, assigned, i, a);
-                }
-            }
-        }
-    }
-
-    private static void swapWithAny(
-            List<HostPort> primaries, List<List<HostPort>> assigned, int i, int a) {
-        for (int j = 0; j < primaries.size(); j++) {
-            for (int b = 0; b < assigned.get(j).size() && j != i; b++) {
-                int before =
-                        shared(primaries.get(i), assigned.get(i))
-                                + shared(primaries.get(j), assigned.get(j));
-                swap(assigned.get(i), a, assigned.get(j), b);
-                int after =
-                        shared(primaries.get(i), assigned.get(i))
-                                + shared(primaries.get(j), assigned.get(j));
-                if (after < before) {
-                    return;
-                }
-                swap(assigned.get(i), a, assigned.get(j), b);
-            }
-        }
-    }
-
-    private static void swap(List<HostPort> first, int a, List<HostPort> second, int b) {
-        HostPort held = first.get(a);
-        first.set(a, second.get(b));
-        second.set(b, held);
-    }
-
-    /// {@return how many copies of a shard are on a host that already has one}
-    private static int shared(HostPort primary, List<HostPort> replicas) {
-        var hosts = new HashSet<String>();
-        hosts.add(primary.host());
-        replicas.forEach(replica -> hosts.add(replica.host()));
-        return replicas.size() + 1 - hosts.size();
+                                .thenComparingInt(node ->
+                                        topology.shardOf(node).stream()
+                                                .map(places)
+                                                .mapToInt(place::closeness)
+                                                .sum()));
     }
 
     /// {@return the part of all slots with this index, out of `count` parts that differ by one slot
@@ -212,16 +125,23 @@ public final class PlacementPlanner {
         return new SlotRange(first, end - 1);
     }
 
-    private static List<String> warnings(List<Shard> shards, List<HostPort> nodes) {
-        long hosts = nodes.stream().map(HostPort::host).distinct().count();
+    private static List<String> warnings(
+            List<Shard> shards, List<HostPort> nodes, Function<HostPort, Place> places) {
+        long hosts = nodes.stream().map(places).map(Place::host).distinct().count();
+        long zones = nodes.stream().map(places).map(Place::zone).distinct().count();
         var warnings = new ArrayList<String>();
         for (Shard shard : shards) {
-            boolean together =
-                    shard.replicas().stream()
-                            .anyMatch(node -> node.host().equals(shard.primary().host()));
-            if (together && hosts > 1) {
+            Place primary = places.apply(shard.primary());
+            List<Place> replicas = shard.replicas().stream().map(places).toList();
+            if (hosts > 1
+                    && replicas.stream()
+                            .anyMatch(replica -> replica.host().equals(primary.host()))) {
                 warnings.add(
                         "primary " + shard.primary() + " and one of its replicas share a host");
+            } else if (zones > 1
+                    && !replicas.isEmpty()
+                    && replicas.stream().allMatch(primary::sharesZone)) {
+                warnings.add("primary " + shard.primary() + " and all its replicas share a zone");
             }
         }
         return warnings;

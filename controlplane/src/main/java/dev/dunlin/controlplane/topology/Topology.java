@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The nodes of a cluster, their roles and their slots, as one node or all of them together report
 /// it.
@@ -30,7 +31,19 @@ public record Topology(List<ClusterNode> nodes) {
 
     /// {@return the node with this id}
     public Optional<ClusterNode> node(NodeId id) {
-        return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
+        int low = 0;
+        int high = nodes.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (nodes.get(middle).id().compareTo(id) < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low < nodes.size() && nodes.get(low).id().equals(id)
+                ? Optional.of(nodes.get(low))
+                : Optional.empty();
     }
 
     /// {@return the node with this address}
@@ -72,6 +85,11 @@ public record Topology(List<ClusterNode> nodes) {
     /// {@return the replicas of this primary, by id}
     public List<ClusterNode> replicasOf(NodeId primary) {
         return nodes.stream().filter(node -> primary.equals(node.primary())).toList();
+    }
+
+    /// {@return this primary, and then its replicas}
+    public List<ClusterNode> shardOf(ClusterNode primary) {
+        return Stream.concat(Stream.of(primary), replicasOf(primary.id()).stream()).toList();
     }
 
     /// {@return the node that owns the slot}

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
-import dev.dunlin.clusterbus.model.NodeFlags;
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Topology;
@@ -28,14 +28,12 @@ final class AddNode {
         record Replica(Optional<ClusterNode> primary) implements Role {}
     }
 
-    static Plan plan(Topology topology, NodeProbe node, Role role) throws Refused {
-        if (topology.node(node.id()).isPresent()) {
-            throw new Refused(
-                    Refused.Code.PRECONDITION,
-                    node.address() + " is in the cluster already",
-                    "clusterctl status");
-        }
-        node.requireEmpty();
+    /// @param weights of the primaries, for a rebalance
+    static Plan plan(
+            ClusterSnapshot snapshot, NodeProbe node, Role role, Map<NodeId, Double> weights)
+            throws Refused {
+        Topology topology = snapshot.topology();
+        node.requireNew(topology);
         ClusterNode peer =
                 topology.primaries().stream()
                         .filter(ClusterNode::isUsablePrimary)
@@ -50,7 +48,7 @@ final class AddNode {
         var shards = SlotChanges.table(topology, List.of());
         switch (role) {
             case Role.Replica(Optional<ClusterNode> wanted) -> {
-                ClusterNode primary = primaryFor(topology, node, wanted);
+                ClusterNode primary = primaryFor(snapshot, node, wanted);
                 steps.add(new Step.AttachReplica(node.member(), SlotChanges.member(primary)));
                 steps.add(new Step.AwaitAgreement());
                 steps.add(new Step.AwaitReplicas(List.of(node.member())));
@@ -59,7 +57,7 @@ final class AddNode {
                 var joined = with(topology, node);
                 if (rebalance) {
                     SlotChanges.requireNoOpenSlots(topology);
-                    var moves = RebalanceSlots.moves(joined, Map.of(), threshold, false);
+                    var moves = RebalanceSlots.moves(joined, weights, threshold, false);
                     steps.addAll(SlotChanges.steps(joined, moves));
                     shards = SlotChanges.table(joined, moves);
                 } else {
@@ -71,12 +69,13 @@ final class AddNode {
         return Plan.of(Plan.Kind.ADD_NODE, topology.fingerprint(), steps, shards, List.of(), 0);
     }
 
-    private static ClusterNode primaryFor(
-            Topology topology, NodeProbe node, Optional<ClusterNode> wanted) throws Refused {
+    static ClusterNode primaryFor(
+            ClusterSnapshot snapshot, NodeProbe node, Optional<ClusterNode> wanted) throws Refused {
         if (wanted.isPresent()) {
             return SlotChanges.requirePrimary(wanted.get());
         }
-        return PlacementPlanner.primaryForReplica(topology, node.address().host(), Optional.empty())
+        return PlacementPlanner.primaryForReplica(
+                        snapshot.topology(), node.place(), snapshot::placeOf, Optional.empty())
                 .orElseThrow(() ->
                         new Refused(
                                 Refused.Code.PRECONDITION,
@@ -86,18 +85,7 @@ final class AddNode {
 
     private static Topology with(Topology topology, NodeProbe node) {
         var nodes = new ArrayList<>(topology.nodes());
-        nodes.add(
-                new ClusterNode(
-                        node.id(),
-                        node.address(),
-                        null,
-                        node.busPort(),
-                        NodeFlags.of(NodeFlags.PRIMARY),
-                        null,
-                        0,
-                        true,
-                        SlotSet.EMPTY,
-                        List.of()));
+        nodes.add(node.asMember(null));
         return new Topology(nodes);
     }
 }

@@ -150,6 +150,7 @@ final class AtomicMigration {
                     throw failure(slots, status.get().text());
                 }
                 case RUNNING -> {
+                    rateLimit.probe().probe();
                     if (context.isCancelled()) {
                         context.client().cancelSlotMigrations(source);
                     }

@@ -6,10 +6,10 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
+import dev.dunlin.controlplane.nodeclient.Info;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
-import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.NodeMemory;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Durability;
@@ -23,7 +23,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Every change that can be made to a cluster: it reads the cluster's state, makes plans, and
 /// starts a plan if the cluster has not changed since.
@@ -85,12 +89,17 @@ public final class Changes {
     }
 
     /// {@return the cluster as it is now; throws [Refused] while a workflow is changing it}
-    private ClusterSnapshot settled() throws Refused {
+    ClusterSnapshot settled() throws Refused {
         runner.requireIdle();
         return snapshot();
     }
 
     public Plan createCluster(List<HostPort> addresses, int replicas) throws Refused {
+        return plans.keep(CreateCluster.plan(probe(addresses), replicas));
+    }
+
+    /// {@return what each of these nodes says about itself}
+    List<NodeProbe> probe(List<HostPort> addresses) throws Refused {
         if (new LinkedHashSet<>(addresses).size() < addresses.size()) {
             throw new Refused(
                     Refused.Code.INVALID, "a node is named twice", "clusterctl up --help");
@@ -99,7 +108,29 @@ public final class Changes {
         for (HostPort address : addresses) {
             probes.add(NodeProbe.of(client, address));
         }
-        return plans.keep(CreateCluster.plan(probes, replicas));
+        return probes;
+    }
+
+    /// {@return the members that are drained}
+    public Set<NodeId> drained(ClusterSnapshot snapshot) {
+        return runner.store().cordons().drained(snapshot);
+    }
+
+    NodeClient client() {
+        return client;
+    }
+
+    KnownNodes known() {
+        return known;
+    }
+
+    WorkflowRunner runner() {
+        return runner;
+    }
+
+    /// Keeps a plan that needs no checks, so that it can be started. {@return it}
+    Plan keep(Plan plan) {
+        return plans.keep(plan);
     }
 
     /// Plans to let the empty node at `address` join.
@@ -133,48 +164,51 @@ public final class Changes {
         } else {
             role = new AddNode.Role.Primary(rebalance, THRESHOLD_DEFAULT);
         }
-        Plan plan = AddNode.plan(topology, probe, role);
-        if (ShardDurability.anyHasRecord(snapshot)) {
-            plan = LosslessPlans.joining(plan, snapshot, probe, durabilityOf(address));
-        }
-        if (copies) {
+        Plan plan =
+                AddNode.plan(
+                        snapshot,
+                        probe,
+                        role,
+                        RebalanceSlots.withoutDrained(topology, drained(snapshot)));
+        return checkedJoin(plan, snapshot, List.of(probe), copies);
+    }
+
+    /// Same as [#checked], for a plan in which these nodes join. They get the durability of the cluster first, and with `copies` its
+    /// settings, users and function libraries.
+    Plan checkedJoin(Plan draft, ClusterSnapshot snapshot, List<NodeProbe> joining, boolean copies)
+            throws Refused {
+        Plan plan = LosslessPlans.joining(draft, snapshot, joining);
+        Set<NodeId> replicas =
+                plan.stepsOf(Step.AttachReplica.class).stream()
+                        .map(attach -> attach.replica().id())
+                        .collect(Collectors.toSet());
+        for (NodeProbe node : copies ? joining.reversed() : List.<NodeProbe>of()) {
             // A replica gets the libraries with the data.
             plan =
                     new ConfigurationPlans(known, snapshot)
                             .joining(
                                     plan,
-                                    probe,
-                                    replica
+                                    node,
+                                    replicas.contains(node.id())
                                             ? List.of(ConfigItem.Kind.SETTING, ConfigItem.Kind.USER)
                                             : List.of(ConfigItem.Kind.values()));
         }
         // Other plans only warn: they repair a shard, and a small replica is better than none.
         List<String> small = new PlanCheck(client, snapshot, plan).smallReplicas();
         if (!small.isEmpty()) {
-            throw PlanCheck.noRoom(small.getFirst(), "raise maxmemory on " + address);
+            throw PlanCheck.noRoom(
+                    small.getFirst(),
+                    "raise maxmemory on "
+                            + (joining.size() == 1 ? joining.getFirst().address() : "that node"));
         }
-        return checked(plan, snapshot);
-    }
-
-    private DurabilityStatus durabilityOf(HostPort address) throws Refused {
-        try {
-            return DurabilityStatus.of(client.info(address));
-        } catch (NodeException e) {
-            throw new Refused(
-                    Refused.Code.UNREACHABLE,
-                    "no answer from " + e.text(),
-                    e.adviceOr("clusterctl check"));
-        }
+        return checked(
+                plan.withWarnings(new ConfigurationPlans(known, snapshot).cannotStore(joining)),
+                snapshot);
     }
 
     /// Plans a cluster of blank nodes whose shards are given, the primary of each first.
     public Plan createShards(List<List<HostPort>> shards) throws Refused {
-        var probes = new ArrayList<NodeProbe>();
-        for (List<HostPort> shard : shards) {
-            for (HostPort address : shard) {
-                probes.add(NodeProbe.of(client, address));
-            }
-        }
+        var probes = probe(shards.stream().flatMap(List::stream).toList());
         return plans.keep(CreateCluster.plan(probes, PlacementPlanner.given(shards)));
     }
 
@@ -219,22 +253,35 @@ public final class Changes {
     public Plan removeNode(String name) throws Refused {
         var snapshot = settled();
         ClusterNode node = require(snapshot.topology(), name);
-        boolean answers = snapshot.answerOf(node).isPresent();
+
         LosslessPlans.requireDispensable(snapshot, node);
-        return checked(RemoveNode.plan(snapshot.topology(), node, answers), snapshot);
+        return checked(RemoveNode.plan(snapshot, node), snapshot);
     }
 
     public Plan rebalance(Map<String, Double> weights, double threshold, boolean skipEmpty)
             throws Refused {
+        requireThreshold(threshold);
+        var snapshot = settled();
+        return checked(
+                RebalanceSlots.plan(
+                        snapshot.topology(), weights(snapshot, weights), threshold, skipEmpty),
+                snapshot);
+    }
+
+    static void requireThreshold(double threshold) throws Refused {
         if (!(threshold >= 0 && threshold < 1)) {
             throw new Refused(
                     Refused.Code.INVALID,
                     "the threshold must be at least 0 and below 1 (0.02 is two percent)",
                     "clusterctl rebalance --help");
         }
-        var snapshot = settled();
+    }
+
+    /// {@return the weights by id} A drained primary without slots has 0, unless it is named.
+    Map<NodeId, Double> weights(ClusterSnapshot snapshot, Map<String, Double> weights)
+            throws Refused {
         Topology topology = snapshot.topology();
-        var byId = new HashMap<NodeId, Double>();
+        var byId = new HashMap<>(RebalanceSlots.withoutDrained(topology, drained(snapshot)));
         for (var weight : weights.entrySet()) {
             ClusterNode node = SlotChanges.requirePrimary(require(topology, weight.getKey()));
             if (!(weight.getValue() >= 0) || weight.getValue().isInfinite()) {
@@ -248,7 +295,7 @@ public final class Changes {
             }
             byId.put(node.id(), weight.getValue());
         }
-        return checked(RebalanceSlots.plan(topology, byId, threshold, skipEmpty), snapshot);
+        return byId;
     }
 
     /// Plans to migrate `count` slots, or exactly `slots` when that is not empty.
@@ -290,7 +337,10 @@ public final class Changes {
                     "min-copies must be from 1 to " + Durability.COPIES_MAX,
                     "clusterctl durability --help");
         }
-        return plans.keep(SwitchDurability.toLossless(settled(), copiesMin, strength));
+        var snapshot = settled();
+        Plan plan = SwitchDurability.toLossless(snapshot, copiesMin, strength);
+        new ConfigurationChanges(this).requireNoConflict(snapshot, plan);
+        return plans.keep(plan);
     }
 
     /// Plans to make every shard async.
@@ -322,14 +372,19 @@ public final class Changes {
                                 "run the command again with --dry-run"));
     }
 
-    /// Starts a plan, unless the cluster is no longer the one it was made for.
-    ///
-    /// If `requestId` has started a workflow before, returns that one, whatever the cluster looks
-    /// like now.
+    /// Starts a plan that the control plane has made for itself.
     ///
     /// @param slotsPerSecondMax slots move no faster than this; 0 is no limit
     public Workflow start(Plan plan, String requestId, String reason, int slotsPerSecondMax)
             throws Refused {
+        return start(plan, Order.own(requestId, reason, slotsPerSecondMax));
+    }
+
+    /// Starts a plan, unless the cluster is no longer the one it was made for.
+    ///
+    /// If the id of the request has started a workflow before, returns that one, whatever the cluster looks like now.
+    public Workflow start(Plan plan, Order order) throws Refused {
+        String requestId = order.requestId();
         if (plan.steps().isEmpty()) {
             throw new Refused(
                     Refused.Code.PRECONDITION, "the plan changes nothing", "clusterctl status");
@@ -338,7 +393,7 @@ public final class Changes {
             if (!requestId.isEmpty()) {
                 for (var status : runner.list(Integer.MAX_VALUE)) {
                     if (status.requestId().equals(requestId)) {
-                        return runner.start(plan, requestId, reason, slotsPerSecondMax);
+                        return runner.start(plan, order);
                     }
                 }
             }
@@ -346,7 +401,7 @@ public final class Changes {
             if (plan.kind() != Plan.Kind.CREATE_CLUSTER) {
                 requireFingerprint(plan.fingerprint());
             }
-            return runner.start(plan, requestId, reason, slotsPerSecondMax);
+            return runner.start(plan, order);
         } catch (IOException e) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
@@ -374,7 +429,7 @@ public final class Changes {
         return require(topology, id.value());
     }
 
-    private static ClusterNode require(Topology topology, String name) throws Refused {
+    static ClusterNode require(Topology topology, String name) throws Refused {
         return topology.find(name)
                 .orElseThrow(() ->
                         new Refused(
@@ -400,9 +455,9 @@ public final class Changes {
 
     /// Checks that the nodes can take what a plan sends them, and keeps the plan. {@return it with
     /// its warnings and its number of keys}
-    private Plan checked(Plan draft, ClusterSnapshot snapshot) throws Refused {
+    Plan checked(Plan draft, ClusterSnapshot snapshot) throws Refused {
         Plan plan = LosslessPlans.moving(draft, snapshot);
-        var warnings = new ArrayList<>(plan.warnings());
+        var warnings = new ArrayList<>(drainedWarnings(plan, snapshot));
         try {
             PlanCheck check = awaitReplicas(plan, snapshot);
             warnings.addAll(check.checkMoves());
@@ -414,16 +469,22 @@ public final class Changes {
                     e.adviceOr("clusterctl check"));
         }
         warnings.addAll(new ConfigurationPlans(known, snapshot).warnings(plan));
-        long keys = countKeys(plan, snapshot.topology());
-        return plans.keep(
-                new Plan(
-                        plan.kind(),
-                        plan.fingerprint(),
-                        plan.steps(),
-                        plan.shards(),
-                        warnings,
-                        keys,
-                        plan.hash()));
+        return plans.keep(withSize(plan.withWarnings(warnings), snapshot));
+    }
+
+    /// {@return a warning for each drained node that gets slots or is promoted}
+    private List<String> drainedWarnings(Plan plan, ClusterSnapshot snapshot) {
+        Set<NodeId> drained = drained(snapshot);
+        return Stream.concat(
+                        plan.moves().stream().map(move -> move.target().primary()),
+                        plan.stepsOf(Step.Promote.class).stream()
+                                .map(promote -> promote.replica().id()))
+                .distinct()
+                .filter(drained::contains)
+                .map(id ->
+                        snapshot.topology().node(id).orElseThrow().name()
+                                + " is drained, and gets slots")
+                .toList();
     }
 
     /// {@return a check on the first snapshot in which the replicas of the plan's targets are in
@@ -458,13 +519,25 @@ public final class Changes {
         }
     }
 
-    private long countKeys(Plan plan, Topology topology) throws Refused {
+    /// {@return the plan with its number of keys} Unless it was measured, their memory is estimated from the mean of each source.
+    private Plan withSize(Plan plan, ClusterSnapshot snapshot) throws Refused {
+        var leaving = new TreeMap<NodeId, SlotSet>();
+        plan.moves()
+                .forEach(move ->
+                        leaving.merge(move.source().primary(), move.slots(), SlotSet::union));
         long keys = 0;
-        for (Step.MigrateSlots move : plan.moves()) {
-            var source = topology.node(move.source().primary());
+        double bytes = 0;
+        for (var moved : leaving.entrySet()) {
+            var source = snapshot.topology().node(moved.getKey());
             if (source.isPresent() && source.get().address() != null) {
                 try {
-                    keys += client.countKeys(source.get().address(), move.slots());
+                    long count = client.countKeys(source.get().address(), moved.getValue());
+                    Map<String, String> info = snapshot.infoOf(source.get());
+                    keys += count;
+                    bytes +=
+                            (double) NodeMemory.of(info).dataBytes()
+                                    * count
+                                    / Math.max(Math.max(1, count), Info.keys(info));
                 } catch (NodeException e) {
                     throw new Refused(
                             Refused.Code.UNREACHABLE,
@@ -473,6 +546,9 @@ public final class Changes {
                 }
             }
         }
-        return keys;
+        return plan.withKeys(keys)
+                .withLoad(
+                        plan.metric(),
+                        plan.metric() == null ? Math.round(bytes) : plan.bytesToMove());
     }
 }

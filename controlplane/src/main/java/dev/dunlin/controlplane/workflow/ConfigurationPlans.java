@@ -6,6 +6,7 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.controlplane.configuration.ConfigurationCopy;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Info;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.util.ArrayList;
@@ -49,6 +50,19 @@ record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
         var steps = new ArrayList<>(plan.steps());
         steps.addFirst(new Step.CopyConfiguration(node.member(), kinds, ConfigItem.text(missing)));
         return plan.withSteps(steps);
+    }
+
+    /// {@return a warning for each joining node that cannot store the cluster's stored configuration}
+    List<String> cannotStore(List<NodeProbe> joining) {
+        boolean anyStored =
+                snapshot.topology().nodes().stream()
+                        .anyMatch(node -> Info.configurationVersion(snapshot.infoOf(node)) > 0);
+        return joining.stream()
+                .filter(node -> anyStored && Info.configurationVersion(node.info()) < 0)
+                .map(node ->
+                        node.address()
+                                + " cannot store the configuration: it loses the copy at a restart, and clusterctl config, user and function are refused while it is a member")
+                .toList();
     }
 
     /// {@return a warning for each member that gets slots and lacks users or libraries of their source}

@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.workflow;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.controlplane.topology.Place;
 import dev.dunlin.controlplane.topology.Topology;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,11 +20,15 @@ final class CreateCluster {
 
     /// Plans the cluster, and chooses the roles of the nodes.
     static Plan plan(List<NodeProbe> nodes, int replicas) throws Refused {
+        var places = new HashMap<HostPort, Place>();
+        nodes.forEach(node -> places.put(node.address(), node.place()));
         try {
             return plan(
                     nodes,
                     PlacementPlanner.place(
-                            nodes.stream().map(NodeProbe::address).toList(), replicas));
+                            nodes.stream().map(NodeProbe::address).toList(),
+                            replicas,
+                            address -> places.getOrDefault(address, Place.of(address))));
         } catch (IllegalArgumentException e) {
             throw new Refused(
                     Refused.Code.INVALID, String.valueOf(e.getMessage()), "clusterctl up --help");

@@ -68,6 +68,11 @@ final class Failover {
                 0);
     }
 
+    /// {@return the steps of a coordinated failover}
+    static List<Step> steps(Step.Member replica, Step.Member primary) {
+        return List.of(new Step.Promote(replica, primary, false), new Step.AwaitAgreement());
+    }
+
     private static ClusterNode mostAdvanced(ClusterSnapshot snapshot, ClusterNode primary)
             throws Refused {
         List<ClusterNode> inSync = ShardDurability.of(snapshot, primary).inSync();

@@ -8,42 +8,52 @@ import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Durability;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /// Adapts the plans for nodes and slots to a cluster with lossless shards. In an async cluster it changes nothing.
 final class LosslessPlans {
     private LosslessPlans() {}
 
-    /// {@return the plan, with the steps that give a joining node the durability of the cluster}
-    ///
-    /// @param status what the joining node reports
-    static Plan joining(
-            Plan plan, ClusterSnapshot snapshot, NodeProbe node, DurabilityStatus status)
-            throws Refused {
-        SwitchDurability.requireSupport(node.address().toString(), status);
-        var steps = new ArrayList<>(plan.steps());
+    /// {@return the plan, with the steps that give joining nodes the durability of the cluster} A new shard that gets slots in the plan
+    /// is left to [#moving].
+    static Plan joining(Plan plan, ClusterSnapshot snapshot, List<NodeProbe> nodes) throws Refused {
+        if (!ShardDurability.anyHasRecord(snapshot)) {
+            return plan;
+        }
+        for (NodeProbe node : nodes) {
+            SwitchDurability.requireSupport(
+                    node.address().toString(), DurabilityStatus.of(node.info()));
+        }
+        var first = new ArrayList<Step>();
+        var inSync = new LinkedHashSet<Step>();
+        List<Step.AttachReplica> replicas = plan.stepsOf(Step.AttachReplica.class);
+        for (Step.AttachReplica attach : replicas) {
+            shard(snapshot, attach.primary().id())
+                    .filter(ShardDurability::isLossless)
+                    .ifPresent(shard -> {
+                        first.add(enableAof(attach.replica(), shard));
+                        inSync.add(
+                                new Step.AwaitInSync(
+                                        ShardRef.of(snapshot.topology(), attach.primary().id()),
+                                        shard.primary().name()));
+                    });
+        }
+        var steps = new ArrayList<>(first);
         for (Step step : plan.steps()) {
-            if (step instanceof Step.AttachReplica(_, Step.Member primary)) {
-                ShardDurability shard = shard(snapshot, primary.id()).orElseThrow();
-                if (shard.isLossless()) {
-                    steps.addFirst(enableAof(node.member(), shard));
-                    steps.add(
-                            new Step.AwaitInSync(
-                                    ShardRef.of(snapshot.topology(), primary.id()),
-                                    shard.primary().name()));
-                }
-                return plan.withSteps(steps);
+            steps.add(step);
+            if (step instanceof Step.AwaitReplicas) {
+                steps.addAll(inSync);
             }
         }
         var model =
                 ShardDurability.all(snapshot).stream()
                         .filter(shard -> shard.isLossless() && shard.hasSlots())
                         .findFirst();
-        if (model.isPresent() && plan.moves().isEmpty()) {
-            steps.addAll(switchOn(List.of(node.member()), model.get()));
+        if (model.isPresent() && replicas.isEmpty() && plan.moves().isEmpty()) {
+            nodes.forEach(node -> steps.addAll(switchOn(List.of(node.member()), model.get())));
         }
         return plan.withSteps(steps);
     }
@@ -83,12 +93,7 @@ final class LosslessPlans {
                             move.targetName(), move.target().members().size(), copiesMin);
                 }
                 if (switches && switched.add(move.target().primary())) {
-                    steps.addAll(
-                            switchOn(
-                                    target.isPresent()
-                                            ? members(snapshot, target.get())
-                                            : joiners(plan),
-                                    source));
+                    steps.addAll(switchOn(members(snapshot, plan, move.target()), source));
                 }
             }
             steps.add(step);
@@ -111,18 +116,27 @@ final class LosslessPlans {
         if (!shard.isLossless() || !shard.hasSlots()) {
             return;
         }
-        if (!shard.atPrimary().holdsTerm() && shard.newest().members().contains(node.id())) {
-            throw new Refused(
-                    Refused.Code.PRECONDITION,
-                    node.name()
-                            + " is in the in-sync set of a stopped shard, and may have the only copy of its data",
-                    "clusterctl check");
-        }
+        requireNotOnlyCopy(snapshot, node);
         if (!node.isPrimary()
                 && shard.inSync().contains(node)
                 && shard.inSync().size() <= shard.newest().copiesMin()) {
             throw SwitchDurability.tooFewNodes(
                     shard.primary().name(), shard.inSync().size() - 1, shard.newest().copiesMin());
+        }
+    }
+
+    /// Throws [Refused] if `node` may have the only copy of acknowledged writes.
+    static void requireNotOnlyCopy(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
+        ShardDurability shard = ShardDurability.of(snapshot, node);
+        if (shard.isLossless()
+                && shard.hasSlots()
+                && !shard.atPrimary().holdsTerm()
+                && shard.newest().members().contains(node.id())) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    node.name()
+                            + " is in the in-sync set of a stopped shard, and may have the only copy of its data",
+                    "clusterctl check");
         }
     }
 
@@ -144,23 +158,22 @@ final class LosslessPlans {
         return new Step.EnableAof(node, model.newest().syncsToDisk() ? "always" : "");
     }
 
-    private static List<Step.Member> members(ClusterSnapshot snapshot, ShardDurability shard)
+    /// Some or all of them may join in the plan.
+    private static List<Step.Member> members(ClusterSnapshot snapshot, Plan plan, ShardRef shard)
             throws Refused {
         var members = new ArrayList<Step.Member>();
-        for (ClusterNode node : shard.nodes()) {
-            SwitchDurability.requireSupport(node.name(), DurabilityStatus.of(snapshot, node));
-            members.add(SlotChanges.member(node));
+        for (NodeId id : shard.members()) {
+            Optional<ClusterNode> node = snapshot.topology().node(id);
+            if (node.isPresent()) {
+                SwitchDurability.requireSupport(
+                        node.get().name(), DurabilityStatus.of(snapshot, node.get()));
+            }
+            members.add(
+                    node.isPresent()
+                            ? SlotChanges.member(node.get())
+                            : plan.joining(id).orElseThrow());
         }
         return members;
-    }
-
-    private static List<Step.Member> joiners(Plan plan) {
-        return plan.steps().stream()
-                .flatMap(step ->
-                        step instanceof Step.JoinNodes join
-                                ? join.nodes().stream()
-                                : Stream.empty())
-                .toList();
     }
 
     private static Optional<ShardDurability> shard(ClusterSnapshot snapshot, NodeId node) {

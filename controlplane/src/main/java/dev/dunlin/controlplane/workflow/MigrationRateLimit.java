@@ -4,7 +4,7 @@ package dev.dunlin.controlplane.workflow;
 import java.time.Duration;
 
 /// Keeps the slot migrations of a workflow within its limit of slots a second, which can change at
-/// any time.
+/// any time. It also pauses them as [Backoff] says.
 ///
 /// Thread: that of the workflow.
 final class MigrationRateLimit {
@@ -21,9 +21,22 @@ final class MigrationRateLimit {
     /// When the limit allows the next slots to move.
     private long nextNs;
 
+    private final Backoff backoff;
+    private final ShardProbe probe;
+
+    /// When the last wait ended.
+    private long workingSinceNs;
+
     MigrationRateLimit(StepContext context) {
         this.context = context;
         this.nextNs = context.pacer().nowNs();
+        this.workingSinceNs = nextNs;
+        this.backoff = new Backoff(context.backoff());
+        this.probe = new ShardProbe(context.client(), context.pacer(), backoff);
+    }
+
+    ShardProbe probe() {
+        return probe;
     }
 
     /// {@return how many slots may move together, at most `wanted`}
@@ -34,6 +47,12 @@ final class MigrationRateLimit {
 
     /// Waits until the limit allows that many more slots to move, and the workflow is not paused.
     void await(int slots) throws Failure.StepCancelled, InterruptedException {
+        probe.probe();
+        long pauseNs = backoff.pauseNs(context.pacer().nowNs() - workingSinceNs);
+        if (pauseNs > 0) {
+            context.meter().stalled("backing off: " + backoff.reason());
+            context.pause(Duration.ofNanos(pauseNs));
+        }
         long nowNs = context.pacer().nowNs();
         int limit = context.slotsPerSecondMax().getAsInt();
         while (limit > 0 && nextNs - nowNs > 0) {
@@ -46,6 +65,7 @@ final class MigrationRateLimit {
         context.awaitResumed();
         context.meter().limited(limit);
         nowNs = context.pacer().nowNs();
+        workingSinceNs = nowNs;
         nextNs = limit > 0 ? Math.max(nextNs + slots * NANOS_PER_SECOND / limit, nowNs) : nowNs;
     }
 }

@@ -5,6 +5,7 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
+import dev.dunlin.controlplane.nodeclient.Info;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
@@ -25,8 +26,6 @@ import java.util.regex.Pattern;
 record MigrationTarget(HostPort primary, List<Replica> replicas, boolean lossless) {
     /// A replica acknowledges once a second.
     private static final Pattern IN_SYNC = Pattern.compile("state=online,.*lag=[0-2](,|$)");
-
-    private static final Pattern KEY_COUNT = Pattern.compile("keys=(\\d{1,18}),");
 
     /// @param linkUp whether it answered, and said that it is connected to its primary
     record Replica(String name, long limitBytes, boolean linkUp) {}
@@ -124,12 +123,7 @@ record MigrationTarget(HostPort primary, List<Replica> replicas, boolean lossles
             }
             // MEMORY USAGE is not allowed, or was redirected: assume keys of average size.
             Map<String, String> info = client.info(source);
-            long keys =
-                    info.entrySet().stream()
-                            .filter(field -> field.getKey().startsWith("db"))
-                            .flatMap(field -> KEY_COUNT.matcher(field.getValue()).results())
-                            .mapToLong(count -> Long.parseLong(count.group(1)))
-                            .sum();
+            long keys = Info.keys(info);
             return NodeMemory.of(info).dataBytes()
                     / Math.max(1, keys)
                     * client.countKeys(source, slots);

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// Compares the data that a plan sends to each node with that node's memory limit, before anything
 /// changes.
@@ -22,12 +23,16 @@ final class PlanCheck {
     private final NodeClient client;
     private final ClusterSnapshot snapshot;
     private final Plan plan;
+    private final Map<NodeId, List<Step.MigrateSlots>> movesByTarget;
     private final Map<NodeId, Long> incomingBytes = new HashMap<>();
 
     PlanCheck(NodeClient client, ClusterSnapshot snapshot, Plan plan) {
         this.client = client;
         this.snapshot = snapshot;
         this.plan = plan;
+        this.movesByTarget =
+                plan.moves().stream()
+                        .collect(Collectors.groupingBy(move -> move.target().primary()));
     }
 
     /// Throws unless the replicas of all shards that get slots are in sync. A failed one may return
@@ -122,8 +127,7 @@ final class PlanCheck {
 
     /// Leaves out the steps that only close the marks of slots that have arrived.
     private List<Step.MigrateSlots> movesTo(NodeId id) {
-        return plan.moves().stream()
-                .filter(move -> move.target().primary().equals(id))
+        return movesByTarget.getOrDefault(id, List.of()).stream()
                 .filter(move ->
                         snapshot.topology()
                                 .node(id)
@@ -161,14 +165,10 @@ final class PlanCheck {
 
     /// The node is a member, or joins in this plan.
     private HostPort address(NodeId id) throws NodeException {
-        for (Step step : plan.steps()) {
-            if (step instanceof Step.JoinNodes join && join.nodes().getFirst().id().equals(id)) {
-                return join.nodes().getFirst().address();
-            }
-        }
         return snapshot.topology()
                 .node(id)
                 .map(ClusterNode::address)
+                .or(() -> plan.joining(id).map(Step.Member::address))
                 .orElseThrow(() ->
                         new NodeException(
                                 snapshot.reports().keySet().iterator().next(),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import dev.dunlin.controlplane.topology.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /// How far a workflow has got.
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param keysTotal as counted when the move began; clients may add and remove keys meanwhile
 /// @param eta null until enough has been measured
 /// @param stallReason why nothing moves, empty while it moves
+/// @param toRestart the node that the caller is to restart now, or null
 public record Progress(
         int stepsDone,
         int stepsTotal,
@@ -20,13 +22,15 @@ public record Progress(
         double keysPerSecond,
         double slotsPerSecond,
         @Nullable Eta eta,
-        String stallReason) {
+        String stallReason,
+        @Nullable HostPort toRestart) {
     /// The estimated time that is left, in seconds. The real time is probably between `low` and
     /// `high`.
     public record Eta(double seconds, double low, double high) {}
 
     /// {@return the progress of a workflow that has done `stepsDone` steps and is idle}
     static Progress idle(int stepsDone, int stepsTotal, int slotsDone, int slotsTotal) {
-        return new Progress(stepsDone, stepsTotal, "", slotsDone, slotsTotal, 0, 0, 0, 0, null, "");
+        return new Progress(
+                stepsDone, stepsTotal, "", slotsDone, slotsTotal, 0, 0, 0, 0, null, "", null);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import dev.dunlin.controlplane.topology.HostPort;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ final class ProgressMeter {
     private long keysTotal;
     private String stallReason = "";
 
+    private @Nullable HostPort toRestart;
     private double nsPerKey;
     private double nsPerSlot;
     private double slotDeviation;
@@ -102,6 +104,12 @@ final class ProgressMeter {
         slotsPerSecondMax = limit;
     }
 
+    /// Records the node that the caller is to restart now, or null for none.
+    void toRestart(@Nullable HostPort node) {
+        toRestart = node;
+        publish();
+    }
+
     /// Records why nothing is moving.
     void stalled(String reason) {
         stallReason = reason;
@@ -131,7 +139,8 @@ final class ProgressMeter {
                         slotsPerSecond * keysPerSlot,
                         slotsPerSecond,
                         eta(),
-                        stallReason));
+                        stallReason,
+                        toRestart));
     }
 
     private Progress.@Nullable Eta eta() {

@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.planner.PlannedMigration;
 import dev.dunlin.controlplane.topology.ClusterNode;
@@ -19,9 +20,9 @@ final class RemoveNode {
     private RemoveNode() {}
 
     /// Plans to let `node` leave.
-    ///
-    /// @param answers whether the node itself can be reached
-    static Plan plan(Topology topology, ClusterNode node, boolean answers) throws Refused {
+    static Plan plan(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
+        Topology topology = snapshot.topology();
+        boolean answers = snapshot.answerOf(node).isPresent();
         var steps = new ArrayList<Step>();
         var warnings = new ArrayList<String>();
         List<PlannedMigration> moves = List.of();
@@ -41,10 +42,10 @@ final class RemoveNode {
         }
         var orphans = topology.replicasOf(node.id());
         for (ClusterNode orphan : orphans) {
-            steps.add(reattach(topology, node, orphan));
+            steps.add(reattach(snapshot, node, orphan));
         }
         if (answers && node.isPrimary()) {
-            steps.add(new Step.AwaitClients(SlotChanges.member(node)));
+            steps.add(new Step.AwaitClients(List.of(SlotChanges.member(node)), 0));
         }
         if (node.primary() != null && isLastReplica(topology, node, node.primary())) {
             warnings.add(
@@ -53,10 +54,7 @@ final class RemoveNode {
                             + " has no other replica: no replica can take over if its primary fails");
         }
         if (!answers) {
-            warnings.add(
-                    node.name()
-                            + " does not answer and cannot be reset: it may come back and introduce"
-                            + " itself again unless it stays down");
+            warnings.add(mayReturn(node));
         }
         steps.add(
                 new Step.ForgetNode(
@@ -67,11 +65,7 @@ final class RemoveNode {
                         .filter(p -> !p.slots().isEmpty() && !p.id().equals(node.id()))
                         .count();
         if (others < PlacementPlanner.PRIMARIES_MIN && node.isPrimary()) {
-            warnings.add(
-                    "only "
-                            + others
-                            + " primaries remain: if one fails, there is no majority to elect a new"
-                            + " primary");
+            warnings.add(fewPrimaries(others));
         }
         return Plan.of(
                 Plan.Kind.REMOVE_NODE,
@@ -80,6 +74,17 @@ final class RemoveNode {
                 SlotChanges.table(topology, moves),
                 warnings,
                 0);
+    }
+
+    static String mayReturn(ClusterNode node) {
+        return node.name()
+                + " does not answer and cannot be reset: it may come back and introduce itself again unless it stays down";
+    }
+
+    static String fewPrimaries(long count) {
+        return "only "
+                + count
+                + " primaries remain: if one fails, there is no majority to elect a new primary";
     }
 
     private static boolean isLastReplica(Topology topology, ClusterNode node, NodeId primary) {
@@ -103,12 +108,15 @@ final class RemoveNode {
         return RebalanceSlots.moves(topology, Map.of(node.id(), 0.0), 0, true);
     }
 
-    private static Step reattach(Topology topology, ClusterNode leaving, ClusterNode orphan)
+    private static Step reattach(ClusterSnapshot snapshot, ClusterNode leaving, ClusterNode orphan)
             throws Refused {
         Step.Member member = SlotChanges.member(orphan);
         ClusterNode primary =
                 PlacementPlanner.primaryForReplica(
-                                topology, member.address().host(), Optional.of(leaving.id()))
+                                snapshot.topology(),
+                                snapshot.placeOf(orphan),
+                                snapshot::placeOf,
+                                Optional.of(leaving.id()))
                         .orElseThrow(() ->
                                 new Refused(
                                         Refused.Code.PRECONDITION,

@@ -21,6 +21,11 @@ public record RetryPolicy(
                     Duration.ofSeconds(90),
                     Duration.ofMillis(100));
 
+    /// {@return how long a step waits for a node that saves, loads or receives its data set} It is 30 minutes by default.
+    Duration dataDeadline() {
+        return deadline.multipliedBy(20);
+    }
+
     /// {@return after how many interrupted atomic migrations in a row the slots move key by key}
     /// The nodes may be unable to connect as replicas do, while MIGRATE works.
     int interruptionsMax() {

@@ -97,6 +97,14 @@ final class SlotChanges {
         return new Step.Member(node.id(), node.address(), node.busPort());
     }
 
+    static List<Step.Member> members(List<ClusterNode> nodes) throws Refused {
+        var members = new ArrayList<Step.Member>();
+        for (ClusterNode node : nodes) {
+            members.add(member(node));
+        }
+        return members;
+    }
+
     /// {@return a member that is gone and is to be forgotten by its id}
     ///
     /// If another node has taken its address, no node knows the old one any more. The member then

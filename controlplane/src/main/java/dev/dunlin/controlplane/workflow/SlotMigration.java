@@ -575,6 +575,7 @@ final class SlotMigration {
         source = newSource;
         target = newTarget;
         targetShard = MigrationTarget.of(snapshot, target.id(), address(target));
+        rateLimit.probe().watch(snapshot, List.of(source, target));
         var rest = new ArrayList<HostPort>();
         for (ClusterNode node : topology.primaries()) {
             if (node.isUsable()

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.dunlin.clusterbus.model.ConfigItem;
@@ -32,6 +34,10 @@ import java.util.List;
     @JsonSubTypes.Type(value = Step.AwaitInSync.class, name = "awaitInSync"),
     @JsonSubTypes.Type(value = Step.AcceptLoss.class, name = "acceptLoss"),
     @JsonSubTypes.Type(value = Step.CopyConfiguration.class, name = "copyConfiguration"),
+    @JsonSubTypes.Type(value = Step.StoreConfiguration.class, name = "storeConfiguration"),
+    @JsonSubTypes.Type(value = Step.RestartNode.class, name = "restartNode"),
+    @JsonSubTypes.Type(value = Step.Cordon.class, name = "cordon"),
+    @JsonSubTypes.Type(value = Step.Uncordon.class, name = "uncordon"),
 })
 public sealed interface Step {
     /// {@return what it does, in words}
@@ -136,15 +142,28 @@ public sealed interface Step {
         }
     }
 
-    /// Waits until clients have learned that this node owns nothing, so that it no longer has to
-    /// redirect any.
+    /// Waits until clients have learned that these nodes own nothing, so that they no longer have to redirect any.
     ///
-    /// This has to come before the node is reset, because then it no longer redirects clients but
-    /// tells them that the cluster is down.
-    record AwaitClients(Member node) implements Step {
+    /// This has to come before a node is reset or restarted, because then its clients get errors in place of redirects.
+    ///
+    /// @param nodes an older journal has a single `node`
+    /// @param quietMs for how long they must not have redirected a client; 0 for the default
+    record AwaitClients(
+            @JsonAlias("node") @JsonFormat(with = JsonFormat.Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
+                    List<Member> nodes,
+            int quietMs)
+            implements Step {
+        /// Copies the list.
+        public AwaitClients {
+            nodes = List.copyOf(nodes);
+        }
+
         @Override
         public String text() {
-            return "wait until no client asks " + node.address() + " any more";
+            return "wait until no client asks "
+                    + String.join(
+                            ", ", nodes.stream().map(node -> node.address().toString()).toList())
+                    + " any more";
         }
     }
 
@@ -222,6 +241,75 @@ public sealed interface Step {
         @Override
         public String text() {
             return "copy from the primaries to " + node.address() + ": " + expected;
+        }
+    }
+
+    /// Stores and applies a version of the stored configuration on every node. If a node refuses it, the others take it back.
+    ///
+    /// @param digest names its content in [ConfigurationFiles]
+    /// @param previousDigest names the version before it
+    /// @param kinds of the items that it sets or removes
+    /// @param changes these in words, without secrets
+    record StoreConfiguration(
+            long version,
+            String digest,
+            String previousDigest,
+            List<ConfigItem.Kind> kinds,
+            String changes)
+            implements Step {
+        /// Copies the list.
+        public StoreConfiguration {
+            kinds = List.copyOf(kinds);
+        }
+
+        @Override
+        public String text() {
+            return "store version " + version + " on all nodes: " + changes;
+        }
+    }
+
+    /// Asks the caller to restart a node, and waits until the node is back and in sync.
+    ///
+    /// @param runId of the process that is to end
+    /// @param asPrimary whether it is restarted although it owns slots
+    /// @param users the ACL users that it must have afterwards
+    /// @param appendOnly whether it must have an append-only file afterwards
+    record RestartNode(
+            Member node, String runId, boolean asPrimary, List<String> users, boolean appendOnly)
+            implements Step {
+        /// Copies the list.
+        public RestartNode {
+            users = List.copyOf(users);
+        }
+
+        @Override
+        public String text() {
+            return "restart "
+                    + node.address()
+                    + (asPrimary ? ", whose slots are not served meanwhile" : "");
+        }
+    }
+
+    /// Marks a node or a host as drained; see [Cordons].
+    ///
+    /// @param name the target, for people
+    record Cordon(String target, String name, List<NodeId> primaries) implements Step {
+        /// Copies the list.
+        public Cordon {
+            primaries = List.copyOf(primaries);
+        }
+
+        @Override
+        public String text() {
+            return "mark " + name + " as drained";
+        }
+    }
+
+    /// Removes that mark.
+    record Uncordon(String target, String name) implements Step {
+        @Override
+        public String text() {
+            return "mark " + name + " as no longer drained";
         }
     }
 }

@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
 record StepContext(
         NodeClient client,
         KnownNodes known,
+        WorkflowStore store,
         Pacer pacer,
         RetryPolicy retry,
+        BackoffLimits backoff,
         ProgressMeter meter,
         CountDownLatch cancelled,
         IntSupplier slotsPerSecondMax,
@@ -69,7 +71,13 @@ record StepContext(
     /// Checks `condition` until it holds. Errors of nodes count as "not yet" if they can pass.
     void await(String what, Condition condition)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
-        long deadlineNs = pacer.nowNs() + retry.deadline().toNanos();
+        await(what, retry.deadline(), condition);
+    }
+
+    /// Same, for something that may take this long.
+    void await(String what, Duration deadline, Condition condition)
+            throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        long deadlineNs = pacer.nowNs() + deadline.toNanos();
         while (true) {
             stopIfCancelled();
             String missing;
@@ -91,7 +99,7 @@ record StepContext(
             if (pacer.nowNs() - deadlineNs >= 0) {
                 throw new Failure.StepFailed(
                         "TIMEOUT",
-                        what + ": not within " + retry.deadline().toSeconds() + " s: " + missing,
+                        what + ": not within " + deadline.toSeconds() + " s: " + missing,
                         "the steps before it are done",
                         "clusterctl workflow retry WORKFLOW (after clusterctl check)");
             }

@@ -15,25 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Carries out one step: it checks the state of the nodes, does what is missing, and checks again.
 ///
 /// [SlotMigration] does this for slot migration.
 final class StepRunner {
-    private static final Logger LOG = LoggerFactory.getLogger(StepRunner.class);
-
     /// A CLUSTER MEET that had no effect is repeated after this time.
     private static final long REPEAT_NS = 2_000_000_000L;
-
-    /// If the node had to redirect no client for this long, then every client that uses one of the
-    /// moved keys more often than that knows the new owner. This has to be longer than five
-    /// seconds, because some libraries wait that long before they refresh their slot map.
-    private static final long CLIENTS_QUIET_NS = 10_000_000_000L;
-
-    /// The longest time to wait for clients, because some never refresh their slot map.
-    private static final long CLIENTS_TIMEOUT_NS = 25_000_000_000L;
 
     private static final int DROPPED_KEYS_MAX = 100;
 
@@ -50,7 +38,11 @@ final class StepRunner {
             case Step.AwaitAgreement await -> awaitAgreement(context, await);
             case Step.MigrateSlots move -> new SlotMigration(context, move).run();
             case Step.DropOldKeys drop -> dropOldKeys(context, drop);
-            case Step.AwaitClients await -> awaitClients(context, await);
+            case Step.AwaitClients await -> MaintenanceSteps.awaitClients(context, await);
+            case Step.RestartNode restart -> new NodeRestart(context, restart).run();
+            case Step.Cordon cordon -> MaintenanceSteps.cordon(context, cordon);
+            case Step.Uncordon uncordon -> MaintenanceSteps.uncordon(context, uncordon);
+            case Step.StoreConfiguration store -> ConfigurationSteps.store(context, store);
             case Step.ForgetNode forget -> forgetNode(context, forget);
             case Step.Promote promote -> promote(context, promote);
             case Step.CopyConfiguration copy -> ConfigurationSteps.copy(context, copy);
@@ -95,6 +87,7 @@ final class StepRunner {
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         context.known().addSeeds(step.nodes().stream().map(Step.Member::address).toList());
         context.known().addSeeds(List.of(step.peer().address()));
+        ConfigurationSteps.giveStored(context, step);
         var askedNs = new HashMap<Step.Member, Long>();
         context.await(
                 step.text(),
@@ -198,6 +191,7 @@ final class StepRunner {
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         context.await(
                 step.text(),
+                context.retry().dataDeadline(),
                 () -> {
                     for (Step.Member replica : step.replicas()) {
                         var info = context.client().info(replica.address());
@@ -273,52 +267,6 @@ final class StepRunner {
             }
         }
         return true;
-    }
-
-    private static void awaitClients(StepContext context, Step.AwaitClients step)
-            throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
-        long beganNs = context.pacer().nowNs();
-        long[] redirects = {-1};
-        long[] changedNs = {beganNs};
-        context.await(
-                step.text(),
-                () -> {
-                    long now = redirects(context, step.node());
-                    long nowNs = context.pacer().nowNs();
-                    if (now != redirects[0]) {
-                        redirects[0] = now;
-                        changedNs[0] = nowNs;
-                    }
-                    if (nowNs - changedNs[0] >= CLIENTS_QUIET_NS) {
-                        return null;
-                    }
-                    if (nowNs - beganNs >= CLIENTS_TIMEOUT_NS) {
-                        LOG.warn(
-                                "removing a node that still redirects clients node={} redirects={}",
-                                step.node().address(),
-                                now);
-                        return null;
-                    }
-                    return "clients may still ask " + step.node().address();
-                });
-    }
-
-    /// {@return how many commands the node has answered with MOVED so far; 0 if it is gone}
-    private static long redirects(StepContext context, Step.Member node) throws NodeException {
-        try {
-            String moved =
-                    context.client()
-                            .info(node.address())
-                            .getOrDefault("errorstat_MOVED", "count=0");
-            return Long.parseLong(moved.substring(moved.indexOf('=') + 1).strip());
-        } catch (NumberFormatException _) {
-            return 0;
-        } catch (NodeException e) {
-            if (e.reason() == Reason.UNREACHABLE) {
-                return 0;
-            }
-            throw e;
-        }
     }
 
     private static void forgetNode(StepContext context, Step.ForgetNode step)

@@ -45,7 +45,7 @@ final class SwitchDurability {
         var warnings = new ArrayList<String>();
         if (!steps.isEmpty()) {
             warnings.add(
-                    "the nodes keep appendonly and appendfsync only until they restart: put both into each node's redis.conf, or run CONFIG REWRITE there (a local cluster of clusterctl keeps them by itself)");
+                    "the nodes keep appendonly and appendfsync only until they restart: store both with clusterctl config set, or put them into each node's redis.conf (a local cluster of clusterctl keeps them by itself)");
         }
         var later = new ArrayList<Step>();
         for (ShardDurability shard : changing) {

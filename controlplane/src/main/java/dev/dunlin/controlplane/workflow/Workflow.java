@@ -54,8 +54,7 @@ public final class Workflow {
             String id,
             Plan plan,
             State state,
-            String requestId,
-            String reason,
+            Order order,
             long createdMs,
             long endedMs,
             int stepsDone,
@@ -63,31 +62,32 @@ public final class Workflow {
             @Nullable Failure failure,
             int slotsPerSecondMax,
             boolean paused,
-            long cursor) {}
+            long cursor) {
+        public String requestId() {
+            return order.requestId();
+        }
+
+        public String reason() {
+            return order.reason();
+        }
+    }
 
     private Status status;
     private CountDownLatch cancelled = new CountDownLatch(1);
 
-    Workflow(
-            String id,
-            Plan plan,
-            String requestId,
-            String reason,
-            int slotsPerSecondMax,
-            long createdMs) {
+    Workflow(String id, Plan plan, Order order, long createdMs) {
         status =
                 new Status(
                         id,
                         plan,
                         State.RUNNING,
-                        requestId,
-                        reason,
+                        order,
                         createdMs,
                         0,
                         0,
                         Progress.idle(0, plan.steps().size(), 0, plan.slotsToMove()),
                         null,
-                        slotsPerSecondMax,
+                        order.slotsPerSecondMax(),
                         false,
                         1);
     }
@@ -148,8 +148,7 @@ public final class Workflow {
                         status.id,
                         status.plan,
                         status.state,
-                        status.requestId,
-                        status.reason,
+                        status.order,
                         status.createdMs,
                         status.endedMs,
                         status.stepsDone,
@@ -176,8 +175,7 @@ public final class Workflow {
                         status.id,
                         status.plan,
                         state,
-                        status.requestId,
-                        status.reason,
+                        status.order,
                         status.createdMs,
                         endedMs,
                         stepsDone,

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,7 @@ public final class WorkflowRunner implements AutoCloseable {
     private final Map<String, Thread> threads = new HashMap<>();
     private long lastNumber;
     private boolean closed;
+    private Consumer<Workflow.Status> listener = _ -> {};
 
     /// Reads the journals. Nothing runs until [#resume] or [#start], and then on threads of
     /// `threadFactory`.
@@ -61,17 +63,11 @@ public final class WorkflowRunner implements AutoCloseable {
 
     private static Workflow replay(String id, List<WorkflowStore.Entry> entries)
             throws IOException {
-        if (!(entries.getFirst()
-                instanceof
-                WorkflowStore.Entry.Started(
-                        Plan plan,
-                        String requestId,
-                        String reason,
-                        int slotsPerSecondMax,
-                        long atMs))) {
+        if (!(entries.getFirst() instanceof WorkflowStore.Entry.Started started)) {
             throw new IOException("the journal of " + id + " does not begin with its plan");
         }
-        var workflow = new Workflow(id, plan, requestId, reason, slotsPerSecondMax, atMs);
+        Plan plan = started.plan();
+        var workflow = new Workflow(id, plan, started.order(), started.atMs());
         for (var entry : entries.subList(1, entries.size())) {
             switch (entry) {
                 case WorkflowStore.Entry.Limited(int limit, long _) -> workflow.limit(limit);
@@ -109,6 +105,11 @@ public final class WorkflowRunner implements AutoCloseable {
         return slots;
     }
 
+    /// Calls `changed` whenever a workflow starts or changes its state. It must return quickly, and must not call the runner.
+    public synchronized void onChange(Consumer<Workflow.Status> changed) {
+        listener = changed;
+    }
+
     /// Resumes every workflow that had not ended.
     public synchronized void resume() {
         for (Workflow workflow : workflows.values()) {
@@ -125,11 +126,10 @@ public final class WorkflowRunner implements AutoCloseable {
 
     /// {@return the workflow that runs this plan, already under way}
     ///
-    /// If `requestId` was seen before, this is the workflow that it started then. Throws [Refused]
+    /// If the id of the request was seen before, this is the workflow that it started then. Throws [Refused]
     /// while another one is running.
-    public synchronized Workflow start(
-            Plan plan, String requestId, String reason, int slotsPerSecondMax)
-            throws Refused, IOException {
+    public synchronized Workflow start(Plan plan, Order order) throws Refused, IOException {
+        String requestId = order.requestId();
         if (!requestId.isEmpty()) {
             for (Workflow workflow : workflows.values()) {
                 if (workflow.status().requestId().equals(requestId)) {
@@ -137,17 +137,25 @@ public final class WorkflowRunner implements AutoCloseable {
                 }
             }
         }
-        requireLimit(slotsPerSecondMax);
+        requireLimit(order.slotsPerSecondMax());
         requireIdle();
         String id = WorkflowStore.id(++lastNumber);
         long nowMs = pacer.nowMs();
         store.append(
                 id,
-                new WorkflowStore.Entry.Started(plan, requestId, reason, slotsPerSecondMax, nowMs));
-        var workflow = new Workflow(id, plan, requestId, reason, slotsPerSecondMax, nowMs);
+                new WorkflowStore.Entry.Started(
+                        plan,
+                        requestId,
+                        order.reason(),
+                        order.slotsPerSecondMax(),
+                        nowMs,
+                        order.caller(),
+                        order.backoff()));
+        var workflow = new Workflow(id, plan, order, nowMs);
         workflows.put(id, workflow);
         forgetOldest();
         LOG.info("workflow started id={} kind={} plan={}", id, plan.kind(), plan.id());
+        listener.accept(workflow.status());
         run(workflow);
         return workflow;
     }
@@ -306,6 +314,7 @@ public final class WorkflowRunner implements AutoCloseable {
                 workflow.status().id(),
                 new WorkflowStore.Entry.StateChanged(state, failure, nowMs));
         workflow.moveTo(state, failure, nowMs);
+        listener.accept(workflow.status());
         LOG.info(
                 "workflow changed id={} state={}{}",
                 workflow.status().id(),
@@ -349,8 +358,10 @@ public final class WorkflowRunner implements AutoCloseable {
                 new StepContext(
                         client,
                         known,
+                        store,
                         pacer,
                         retry,
+                        status.order().backoff(),
                         meter,
                         workflow.cancelled(),
                         () -> workflow.status().slotsPerSecondMax(),
@@ -425,5 +436,9 @@ public final class WorkflowRunner implements AutoCloseable {
 
     Pacer pacer() {
         return pacer;
+    }
+
+    WorkflowStore store() {
+        return store;
     }
 }

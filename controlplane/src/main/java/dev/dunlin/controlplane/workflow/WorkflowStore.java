@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -55,6 +56,8 @@ public final class WorkflowStore implements Closeable {
     private final FileChannel lockChannel;
 
     private final FileLock lock;
+    private final ConfigurationFiles configurations;
+    private final Cordons cordons;
 
     /// Called around each write; tests make the process "crash" here.
     private final Runnable beforeAppend;
@@ -72,8 +75,26 @@ public final class WorkflowStore implements Closeable {
     })
     public sealed interface Entry {
         /// The workflow exists from here on and will be run.
-        record Started(Plan plan, String requestId, String reason, int slotsPerSecondMax, long atMs)
-                implements Entry {}
+        ///
+        /// @param caller null in the journal of an older release, as is `backoff`
+        record Started(
+                Plan plan,
+                String requestId,
+                String reason,
+                int slotsPerSecondMax,
+                long atMs,
+                @Nullable String caller,
+                @Nullable BackoffLimits backoff)
+                implements Entry {
+            Order order() {
+                return new Order(
+                        requestId,
+                        reason,
+                        Objects.requireNonNullElse(caller, ""),
+                        slotsPerSecondMax,
+                        Objects.requireNonNullElse(backoff, BackoffLimits.DEFAULT));
+            }
+        }
 
         /// Slots move no faster than this from here on; 0 is no limit.
         record Limited(int slotsPerSecondMax, long atMs) implements Entry {}
@@ -107,6 +128,18 @@ public final class WorkflowStore implements Closeable {
                         StandardOpenOption.CREATE,
                         StandardOpenOption.WRITE);
         lock = lockOrThrow(lockChannel, directory);
+        configurations = new ConfigurationFiles(directory);
+        cordons = new Cordons(directory.resolve("drained.json"));
+    }
+
+    /// {@return the versions of the stored configuration that steps refer to}
+    ConfigurationFiles configurations() {
+        return configurations;
+    }
+
+    /// {@return what steps have marked as drained}
+    Cordons cordons() {
+        return cordons;
     }
 
     private static FileLock lockOrThrow(FileChannel channel, Path directory) throws IOException {

@@ -44,7 +44,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 class AccessInterceptorTest {
     private static final Set<String> FOR_ADMINS =
-            Set.of("Create", "Add", "Remove", "Set", "AcceptLoss", "Call");
+            Set.of(
+                    "Create",
+                    "Add",
+                    "Remove",
+                    "Set",
+                    "AcceptLoss",
+                    "Call",
+                    "Change",
+                    "ReadLibrary",
+                    "Replace",
+                    "Scale");
 
     @TempDir Path temp;
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.controlplane.topology.Place;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +23,7 @@ class PlacementPlannerTest {
             nodes.add(new HostPort(host, 2));
         }
 
-        var placement = PlacementPlanner.place(nodes, 1);
+        var placement = PlacementPlanner.place(nodes, 1, Place::of);
 
         assertThat(placement.warnings()).isEmpty();
         assertThat(placement.shards())
@@ -41,7 +42,7 @@ class PlacementPlannerTest {
                 nodes.add(new HostPort("host" + random.nextInt(4), 1000 + i));
             }
 
-            var placement = PlacementPlanner.place(nodes, replicas);
+            var placement = PlacementPlanner.place(nodes, replicas, Place::of);
 
             var used = new ArrayList<HostPort>();
             var slots = SlotSet.EMPTY;
@@ -68,7 +69,7 @@ class PlacementPlannerTest {
     void givenTooFewNodes_whenPlaced_thenItSaysHowManyPrimariesThatMakes() {
         var nodes = List.of(new HostPort("a", 1), new HostPort("a", 2), new HostPort("a", 3));
 
-        assertThatThrownBy(() -> PlacementPlanner.place(nodes, 1))
+        assertThatThrownBy(() -> PlacementPlanner.place(nodes, 1, Place::of))
                 .hasMessageContaining("3 nodes with 1 replicas each make 1 primaries");
     }
 
@@ -76,7 +77,7 @@ class PlacementPlannerTest {
     void givenTheSameNodeTwice_whenPlaced_thenItIsRefused() {
         var node = new HostPort("a", 1);
 
-        assertThatThrownBy(() -> PlacementPlanner.place(List.of(node, node, node), 0))
+        assertThatThrownBy(() -> PlacementPlanner.place(List.of(node, node, node), 0, Place::of))
                 .hasMessageContaining("named twice");
     }
 }

@@ -7,6 +7,7 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.OpenSlot;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.clusterbus.model.StoredConfiguration;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
@@ -47,6 +48,9 @@ public final class FakeCluster {
 
     private int writes;
 
+    /// The commands that each slot gets between two polls of CLUSTER SLOT-LOAD.
+    final long[] commandsOfSlot = new long[Slot.COUNT];
+
     /// Data of a shard; replicas share it with their primary, as if replication took no time.
     public static final class Data {
         final FakeRecords.Shard record = new FakeRecords.Shard();
@@ -84,6 +88,9 @@ public final class FakeCluster {
 
         /// How often it was started.
         int runs = 1;
+
+        /// How often it was asked for CLUSTER SLOT-LOAD.
+        int loadPolls;
 
         /// Whether it is connected to its primary.
         boolean linkUp = true;
@@ -128,6 +135,18 @@ public final class FakeCluster {
 
         /// Its users, function libraries and other settings.
         final Map<ConfigItem, String> configuration = new TreeMap<>();
+
+        /// Null for a redis-server.
+        @Nullable StoredConfiguration stored;
+
+        /// Whether it passes the check of a stored configuration, but cannot write it.
+        boolean diskFull;
+
+        /// Its `cluster-announce-location`.
+        String location = "";
+
+        /// By how many bytes it lags behind its primary.
+        long lagBytes;
 
         Node(NodeId id, HostPort address) {
             this.id = id;
@@ -388,10 +407,15 @@ public final class FakeCluster {
                 "");
     }
 
-    /// Lets every node support lossless mode and migrate whole slots.
+    /// Lets every node support lossless mode, migrate whole slots, and store a configuration.
     public void runDunlin() {
         migratesAtomically = true;
-        nodes.values().forEach(node -> node.knowsLossless = true);
+        nodes.values()
+                .forEach(node -> {
+                    node.knowsLossless = true;
+                    node.stored =
+                            Objects.requireNonNullElse(node.stored, StoredConfiguration.EMPTY);
+                });
     }
 
     /// From now on, writes to these slots that were acknowledged may be missing.

@@ -152,7 +152,14 @@ public final class FakeNodeClient implements NodeClient {
                     info.put("run_id", node.id + "-" + node.runs);
                     info.put("role", node.isPrimary() ? "master" : "slave");
                     info.put("master_link_status", node.linkUp ? "up" : "down");
-                    info.put("slave_repl_offset", "1");
+                    info.put("master_repl_offset", "1000000000");
+                    info.put("slave_repl_offset", Long.toString(1_000_000_000 - node.lagBytes));
+                    info.put("announced_location", node.location);
+                    if (node.stored != null) {
+                        info.put(
+                                "stored_configuration_version",
+                                Long.toString(node.stored.version()));
+                    }
                     long keys = node.data.bySlot.values().stream().mapToLong(Map::size).sum();
                     info.put("used_memory", Long.toString(keys * FakeCluster.KEY_BYTES));
                     info.put("maxmemory", Long.toString(node.maxMemory));
@@ -306,6 +313,9 @@ public final class FakeNodeClient implements NodeClient {
                     node.epoch = cluster.greatestEpoch() + 1;
                     old.slots = SlotSet.EMPTY;
                     old.primary = node.id;
+                    cluster.nodes.values().stream()
+                            .filter(other -> old.id.equals(other.primary))
+                            .forEach(other -> other.primary = node.id);
                     return true;
                 });
     }
@@ -665,6 +675,17 @@ public final class FakeNodeClient implements NodeClient {
                     node.configuration.put(item, value);
                     return true;
                 });
+    }
+
+    @Override
+    public List<Reply> pipeline(HostPort address, int database, List<List<String>> commands)
+            throws NodeException {
+        return call(
+                address,
+                node ->
+                        commands.stream()
+                                .map(words -> FakeCommands.run(cluster, node, words))
+                                .toList());
     }
 
     @Override

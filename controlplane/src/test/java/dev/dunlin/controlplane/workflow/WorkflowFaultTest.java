@@ -251,7 +251,7 @@ class WorkflowFaultTest {
         boolean crashed;
         boolean reached = true;
         try (var harness = new Harness(directory, cluster, client)) {
-            status = harness.await(harness.runner.start(plan, "r", "", 0));
+            status = harness.await(harness.runner.start(plan, Order.own("r", "", 0)));
             crashed = harness.crashed.getCount() == 0;
         }
         if (crashed) {
@@ -279,7 +279,7 @@ class WorkflowFaultTest {
         var calls = new FakeNodeClient(calm, 1, Fault.NONE, 0);
         Plan plan = planOfOneSlot(calm, temp.resolve("calm"));
         try (var harness = new Harness(temp.resolve("calm"), calm, calls)) {
-            var _ = harness.await(harness.runner.start(plan, "r", "", 0));
+            var _ = harness.await(harness.runner.start(plan, Order.own("r", "", 0)));
         }
         assertThat(calls.lastSetSlot()).isGreaterThan(calls.firstSetSlot());
         for (int n = calls.firstSetSlot(); n <= calls.lastSetSlot(); n++) {
@@ -364,7 +364,7 @@ class WorkflowFaultTest {
                         before ? () -> {} : crash)) {
             var plan = Scenario.MIGRATE.plan(harness.changes);
             try {
-                var _ = harness.await(harness.runner.start(plan, "", "", 0));
+                var _ = harness.await(harness.runner.start(plan, Order.own("", "", 0)));
             } catch (FakeNodeClient.Crash _) {
                 // It crashed within start.
             }
@@ -388,7 +388,7 @@ class WorkflowFaultTest {
             }
             var client = new FakeNodeClient(cluster, n, Fault.FAIL_OVER, n);
             try (var harness = new Harness(temp.resolve("over-" + n), cluster, client)) {
-                var workflow = harness.runner.start(plan, "", "", 0);
+                var workflow = harness.runner.start(plan, Order.own("", "", 0));
                 var status = harness.await(workflow);
                 if (status.state() == Workflow.State.FAILED) {
                     // The workflow may give up. Then it has to say what the state is,
@@ -427,7 +427,7 @@ class WorkflowFaultTest {
             }
             var client = new FakeNodeClient(cluster, n, fault, n);
             try (var harness = new Harness(directory, cluster, client)) {
-                var _ = harness.await(harness.runner.start(plan, "", "", 0));
+                var _ = harness.await(harness.runner.start(plan, Order.own("", "", 0)));
             }
             assertThat(client.firstSetSlot()).as("first SETSLOT, fault at call %d", n).isZero();
             assertThat(cluster.verify()).as("fault at call %d", n).isEmpty();
@@ -553,7 +553,7 @@ class WorkflowFaultTest {
         var plan = Plan.of(Plan.Kind.REMOVE_NODE, "", List.of(forget), List.of(), List.of(), 0);
         try (var harness =
                 new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
-            var status = harness.await(harness.runner.start(plan, "", "", 0));
+            var status = harness.await(harness.runner.start(plan, Order.own("", "", 0)));
 
             assertThat(status.failure()).isNotNull();
             assertThat(status.failure().code()).isEqualTo("NODE_OWNS_SLOTS");
@@ -600,7 +600,7 @@ class WorkflowFaultTest {
             cluster.at(at(7005)).up = false;
             cluster.at(at(7002)).up = false;
 
-            var status = harness.await(harness.runner.start(plan, "", "", 0));
+            var status = harness.await(harness.runner.start(plan, Order.own("", "", 0)));
 
             assertThat(status.state()).isEqualTo(Workflow.State.FAILED);
             assertThat(status.failure()).isNotNull();
@@ -616,7 +616,7 @@ class WorkflowFaultTest {
         var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);
         try (var harness = new Harness(temp, cluster, client)) {
             var plan = Scenario.MIGRATE.plan(harness.changes);
-            var workflow = harness.runner.start(plan, "", "", 0);
+            var workflow = harness.runner.start(plan, Order.own("", "", 0));
             var _ = harness.runner.cancel(workflow.status().id());
 
             var status = harness.await(workflow);
@@ -718,7 +718,7 @@ class WorkflowFaultTest {
             var leaving = cluster.at(at(7003));
             leaving.staleClientWrites = 40;
 
-            var status = harness.await(harness.runner.start(plan, "", "", 0));
+            var status = harness.await(harness.runner.start(plan, Order.own("", "", 0)));
 
             assertThat(status.state()).as("%s", status).isEqualTo(Workflow.State.SUCCEEDED);
             assertThat(leaving.resetUnderClients).isFalse();
@@ -737,7 +737,7 @@ class WorkflowFaultTest {
             leaving.staleClientWrites = 2;
             leaving.looksPerStaleWrite = 60;
 
-            var status = harness.await(harness.runner.start(plan, "", "", 0));
+            var status = harness.await(harness.runner.start(plan, Order.own("", "", 0)));
 
             assertThat(status.state()).as("%s", status).isEqualTo(Workflow.State.SUCCEEDED);
             assertThat(leaving.resetUnderClients).isFalse();
@@ -753,7 +753,7 @@ class WorkflowFaultTest {
             var plan = harness.changes.removeNode("127.0.0.1:7003");
             cluster.at(at(7003)).staleClientWrites = Integer.MAX_VALUE;
 
-            var status = harness.await(harness.runner.start(plan, "", "", 0));
+            var status = harness.await(harness.runner.start(plan, Order.own("", "", 0)));
 
             assertThat(status.state()).as("%s", status).isEqualTo(Workflow.State.SUCCEEDED);
         }

@@ -79,7 +79,7 @@ class WorkflowStoreTest {
             throws Exception {
         var nothing = Plan.of(Plan.Kind.FAILOVER, "", List.of(), List.of(), List.of(), 0);
         try (var store = new WorkflowStore(temp)) {
-            store.append(ID, new WorkflowStore.Entry.Started(nothing, "", "", 0, 1));
+            store.append(ID, new WorkflowStore.Entry.Started(nothing, "", "", 0, 1, null, null));
             store.append(
                     ID, new WorkflowStore.Entry.StateChanged(Workflow.State.SUCCEEDED, null, 2));
         }
@@ -92,7 +92,7 @@ class WorkflowStoreTest {
 
         try (var harness =
                 new Harness(temp, cluster, new FakeNodeClient(cluster, 1, Fault.NONE, 0))) {
-            var _ = harness.await(harness.runner.start(nothing, "", "", 0));
+            var _ = harness.await(harness.runner.start(nothing, Order.own("", "", 0)));
 
             assertThat(harness.runner.list(2 * kept))
                     .extracting(Workflow.Status::id)
@@ -118,7 +118,9 @@ class WorkflowStoreTest {
                             "",
                             "",
                             0,
-                            1));
+                            1,
+                            null,
+                            null));
             store.append(
                     ID, new WorkflowStore.Entry.StateChanged(Workflow.State.CANCELLED, null, 2));
         }

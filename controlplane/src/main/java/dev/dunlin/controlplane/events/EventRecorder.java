@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.events;
+
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.workflow.Order;
+import dev.dunlin.controlplane.workflow.Plan;
+import dev.dunlin.controlplane.workflow.Workflow;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+
+/// Turns polls of the cluster, changes of workflows and callers' orders into events.
+///
+/// Thread: any, but polls must come one at a time.
+public final class EventRecorder {
+    private final EventLog log;
+    private final LongSupplier unixMs;
+    private final SnapshotEvents polls = new SnapshotEvents();
+
+    /// Whether a workflow has started or ended since the last poll.
+    private final AtomicBoolean workflowChanged = new AtomicBoolean();
+
+    public EventRecorder(EventLog log, LongSupplier unixMs) {
+        this.log = log;
+        this.unixMs = unixMs;
+    }
+
+    /// @param changing whether a workflow was running during the poll
+    public void polled(ClusterSnapshot snapshot, boolean changing) {
+        for (Event event :
+                polls.next(
+                        snapshot,
+                        unixMs.getAsLong(),
+                        workflowChanged.getAndSet(changing) || changing)) {
+            String promotion = event.details().get(SnapshotEvents.PROMOTION);
+            if (promotion == null
+                    || log.latest(
+                                    logged ->
+                                            promotion.equals(
+                                                    logged.details().get(SnapshotEvents.PROMOTION)),
+                                    1)
+                            .isEmpty()) {
+                log.add(event);
+            }
+        }
+    }
+
+    public void workflowChanged(Workflow.Status workflow) {
+        workflowChanged.set(true);
+        Order order = workflow.order();
+        String kind = workflow.plan().kind().name();
+        String outcome =
+                switch (workflow.state()) {
+                    case RUNNING ->
+                            workflow.cursor() == 1
+                                    ? "started by "
+                                            + order.caller()
+                                            + summary(workflow.plan())
+                                            + (order.reason().isEmpty()
+                                                    ? ""
+                                                    : "; reason: " + order.reason())
+                                    : null;
+                    case CANCELLING -> null;
+                    case SUCCEEDED -> "succeeded";
+                    case CANCELLED -> "was cancelled";
+                    case FAILED -> "failed: " + Objects.requireNonNull(workflow.failure()).text();
+                };
+        if (outcome != null) {
+            log.add(
+                    new Event(
+                            unixMs.getAsLong(),
+                            Event.Kind.WORKFLOW,
+                            workflow.id(),
+                            kind.toLowerCase(Locale.ROOT).replace('_', ' ') + " " + outcome,
+                            Map.of(
+                                    "kind",
+                                    kind,
+                                    "state",
+                                    workflow.state().name(),
+                                    "caller",
+                                    order.caller(),
+                                    "reason",
+                                    order.reason())));
+        }
+    }
+
+    private static String summary(Plan plan) {
+        if (plan.slotsToMove() > 0) {
+            return ": " + plan.slotsToMove() + " slots";
+        }
+        return plan.steps().isEmpty()
+                ? ""
+                : ": " + plan.steps().getFirst().text() + (plan.steps().size() > 1 ? ", ..." : "");
+    }
+
+    /// Records an order that starts no workflow, such as a pause.
+    ///
+    /// @param action what was ordered, without arguments that may be secret
+    public void ordered(String object, String action, String caller) {
+        log.add(
+                new Event(
+                        unixMs.getAsLong(),
+                        Event.Kind.ORDER,
+                        object,
+                        action + " ordered by " + caller,
+                        Map.of("action", action, "caller", caller)));
+    }
+}

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.events;
+
+import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
+import dev.dunlin.controlplane.nodeclient.Info;
+import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.Topology;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Finds out what has happened between two polls of the cluster.
+///
+/// A Dunlin node reports its latest promotion itself, with cause and duration. So such a failover is found even without an earlier poll.
+///
+/// Thread: the caller's.
+final class SnapshotEvents {
+    /// The detail that identifies a promotion, so that it is logged once.
+    static final String PROMOTION = "promotion";
+
+    /// Null before the first poll.
+    private @Nullable ClusterSnapshot before;
+
+    /// The `run_id` with which each member has last answered.
+    private final Map<NodeId, String> runs = new HashMap<>();
+
+    /// {@return the events since the last call, oldest first}
+    ///
+    /// @param changing whether a workflow has run since then; it has an event of its own for the slots that it moves
+    List<Event> next(ClusterSnapshot now, long unixMs, boolean changing) {
+        var events = new ArrayList<Event>();
+        ClusterSnapshot earlier = before;
+        for (ClusterNode node : now.topology().nodes()) {
+            if (earlier != null) {
+                membership(earlier, now, node, unixMs).ifPresent(events::add);
+            }
+            failover(earlier, now, node, unixMs).ifPresent(events::add);
+            Optional.ofNullable(now.infoOf(node).get("run_id"))
+                    .ifPresent(run -> runs.put(node.id(), run));
+        }
+        if (earlier != null) {
+            for (ClusterNode node : earlier.topology().nodes()) {
+                if (now.topology().node(node.id()).isEmpty()) {
+                    runs.remove(node.id());
+                    events.add(
+                            event(
+                                    unixMs,
+                                    Event.Kind.NODE_LEFT,
+                                    node,
+                                    "has left the cluster",
+                                    Map.of()));
+                }
+            }
+            if (!changing) {
+                events.addAll(movedSlots(earlier.topology(), now.topology(), unixMs));
+            }
+        }
+        before = now;
+        events.sort(Comparator.comparingLong(Event::unixMs));
+        return events;
+    }
+
+    private Optional<Event> membership(
+            ClusterSnapshot earlier, ClusterSnapshot now, ClusterNode node, long unixMs) {
+        Optional<ClusterNode> was = earlier.topology().node(node.id());
+        if (was.isEmpty()) {
+            return Optional.of(
+                    event(
+                            unixMs,
+                            Event.Kind.NODE_JOINED,
+                            node,
+                            "has joined the cluster",
+                            Map.of()));
+        }
+        Map<String, String> info = now.infoOf(node);
+        boolean answered = earlier.answerOf(was.get()).isPresent();
+        if (now.answerOf(node).isEmpty()) {
+            return Optional.of(
+                            event(unixMs, Event.Kind.NODE_DOWN, node, "does not answer", Map.of()))
+                    .filter(_ -> answered);
+        }
+        if (runs.containsKey(node.id())
+                && !Objects.equals(runs.get(node.id()), info.get("run_id"))) {
+            return Optional.of(
+                    event(
+                            unixMs,
+                            Event.Kind.NODE_RESTARTED,
+                            node,
+                            "has restarted, and runs " + Info.version(info),
+                            Map.of("version", Info.version(info))));
+        }
+        return Optional.of(event(unixMs, Event.Kind.NODE_UP, node, "answers again", Map.of()))
+                .filter(_ -> !answered);
+    }
+
+    private static String promotion(Map<String, String> info) {
+        return info.containsKey("promotions")
+                ? info.get("run_id") + "-" + info.get("promotions")
+                : "";
+    }
+
+    private static Optional<Event> failover(
+            @Nullable ClusterSnapshot earlier, ClusterSnapshot now, ClusterNode node, long unixMs) {
+        Map<String, String> info = now.infoOf(node);
+        Optional<ClusterNode> was =
+                earlier == null ? Optional.empty() : earlier.topology().node(node.id());
+        String known =
+                earlier == null
+                        ? ""
+                        : was.map(earlier::infoOf).map(SnapshotEvents::promotion).orElse("");
+        boolean reported = !promotion(info).isEmpty() && !promotion(info).equals(known);
+        NodeId former =
+                reported
+                        ? NodeId.parse(info.getOrDefault("promotion_replaced", ""))
+                        : was.map(ClusterNode::primary).orElse(null);
+        // A Dunlin node reports its promotion a moment after the others know of it, unless it has
+        // restarted since.
+        boolean willReport =
+                Info.configurationVersion(info) >= 0
+                        && earlier != null
+                        && was.map(earlier::infoOf)
+                                .filter(old ->
+                                        Objects.equals(old.get("run_id"), info.get("run_id")))
+                                .isPresent();
+        if (former == null || !(reported || (!node.slots().isEmpty() && !willReport))) {
+            return Optional.empty();
+        }
+        String cause = reported ? info.getOrDefault("promotion_cause", "unknown") : "unknown";
+        long durationMs = reported ? Info.number(info, "promotion_duration_ms", -1) : -1;
+        boolean safe = cause.equals("planned") || DurabilityStatus.of(info).isLossless();
+        String formerName =
+                now.topology()
+                        .node(former)
+                        .or(() ->
+                                earlier == null
+                                        ? Optional.empty()
+                                        : earlier.topology().node(former))
+                        .map(ClusterNode::name)
+                        .orElse(former.value());
+        var details =
+                new HashMap<>(
+                        Map.of(
+                                "replaced",
+                                formerName,
+                                "cause",
+                                cause,
+                                "possibleLoss",
+                                Boolean.toString(!safe)));
+        if (reported) {
+            details.put(PROMOTION, promotion(info));
+        }
+        if (durationMs >= 0) {
+            details.put("durationMs", Long.toString(durationMs));
+        }
+        String text =
+                "took over from "
+                        + formerName
+                        + describe(cause, durationMs)
+                        + (safe
+                                ? "; no acknowledged write was lost"
+                                : "; any writes that it had not received are lost");
+        return Optional.of(
+                event(
+                        reported ? unixMs - Info.number(info, "promotion_ms_ago", 0) : unixMs,
+                        Event.Kind.FAILOVER,
+                        node,
+                        text,
+                        details));
+    }
+
+    private static String describe(String cause, long durationMs) {
+        return switch (cause) {
+            case "failure" ->
+                    ", which had failed"
+                            + (durationMs < 0
+                                    ? ""
+                                    : ", " + durationMs + " ms after their last contact");
+            case "planned", "forced" ->
+                    " in a "
+                            + cause
+                            + " failover"
+                            + (durationMs < 0 ? "" : " of " + durationMs + " ms");
+            default -> "";
+        };
+    }
+
+    /// Finds slots that another tool has moved between shards.
+    private static List<Event> movedSlots(Topology earlier, Topology now, long unixMs) {
+        var events = new ArrayList<Event>();
+        for (ClusterNode node : now.primaries()) {
+            Optional<ClusterNode> was = earlier.node(node.id()).filter(ClusterNode::isPrimary);
+            SlotSet gained = was.map(old -> node.slots().minus(old.slots())).orElse(SlotSet.EMPTY);
+            if (!gained.isEmpty()) {
+                events.add(
+                        event(
+                                unixMs,
+                                Event.Kind.SLOTS_MOVED,
+                                node,
+                                "got "
+                                        + gained.count()
+                                        + " slots without a workflow of this control plane",
+                                Map.of("slots", gained.toString())));
+            }
+        }
+        return events;
+    }
+
+    private static Event event(
+            long unixMs,
+            Event.Kind kind,
+            ClusterNode node,
+            String text,
+            Map<String, String> details) {
+        var all = new HashMap<>(details);
+        all.put("id", node.id().value());
+        return new Event(unixMs, kind, node.name(), text, all);
+    }
+}

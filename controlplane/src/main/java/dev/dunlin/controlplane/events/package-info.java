@@ -1,0 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The history of the cluster: failovers, changes of membership, and workflows with their callers.
+///
+/// Read [EventRecorder] first, which is told what happens; then [SnapshotEvents], which compares two polls; then [EventLog], the file.
+@NullMarked
+package dev.dunlin.controlplane.events;
+
+import org.jspecify.annotations.NullMarked;

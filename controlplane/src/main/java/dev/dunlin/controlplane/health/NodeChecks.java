@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.health;
+
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Info;
+import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.Topology;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Checks where the nodes run, which stored configuration they have, and whether their TTLs are plausible.
+final class NodeChecks {
+    /// `clusterctl import` moves expiry times 1,100 years ahead while it runs. A mean TTL above 100 years is taken for that.
+    private static final long HELD_TTL_MS = 100 * 365 * 86_400_000L;
+
+    private final ClusterSnapshot snapshot;
+    private final Topology topology;
+    private final List<Finding> findings = new ArrayList<>();
+
+    private NodeChecks(ClusterSnapshot snapshot) {
+        this.snapshot = snapshot;
+        this.topology = snapshot.topology();
+    }
+
+    /// @param changing whether a workflow is running
+    static List<Finding> run(ClusterSnapshot snapshot, boolean changing) {
+        var checks = new NodeChecks(snapshot);
+        checks.places();
+        checks.heldTtls();
+        if (!changing) {
+            checks.storedVersions();
+        }
+        return checks.findings;
+    }
+
+    private void places() {
+        long hosts =
+                topology.nodes().stream()
+                        .filter(node -> snapshot.answerOf(node).isPresent())
+                        .map(node -> snapshot.placeOf(node).host())
+                        .distinct()
+                        .count();
+        for (ClusterNode primary : topology.primaries()) {
+            List<ClusterNode> shard = topology.shardOf(primary);
+            if (primary.slots().isEmpty() || shard.size() == 1) {
+                continue;
+            }
+            String remedy =
+                    "clusterctl rebalance --spread-replicas, or clusterctl add-node --replica --primary "
+                            + primary.name()
+                            + " HOST:PORT";
+            if (hosts > 1
+                    && shard.stream().map(node -> snapshot.placeOf(node).host()).distinct().count()
+                            == 1) {
+                findings.add(
+                        new Finding(
+                                Finding.Check.SHARED_HOST,
+                                Finding.Severity.WARN,
+                                "shard of " + primary.name(),
+                                "all its copies are on one host",
+                                remedy + " (on another host)"));
+            } else if (snapshot.isInOneZone(primary)) {
+                findings.add(
+                        new Finding(
+                                Finding.Check.SHARED_ZONE,
+                                Finding.Severity.WARN,
+                                "shard of " + primary.name(),
+                                "all its copies are in the zone "
+                                        + snapshot.placeOf(primary).zone(),
+                                remedy + " (in another zone)"));
+            }
+        }
+    }
+
+    private void heldTtls() {
+        topology.primaries().stream()
+                .filter(node ->
+                        Info.ofDatabases(snapshot.infoOf(node), "avg_ttl")
+                                .anyMatch(ttlMs -> ttlMs > HELD_TTL_MS))
+                .findFirst()
+                .ifPresent(node ->
+                        findings.add(
+                                new Finding(
+                                        Finding.Check.TTLS_HELD,
+                                        Finding.Severity.INFO,
+                                        "node " + node.name(),
+                                        "its mean TTL is above 100 years; keys do not expire during an import, or after one was interrupted",
+                                        "clusterctl import --release-times (if an import was interrupted)")));
+    }
+
+    private void storedVersions() {
+        long newest =
+                topology.nodes().stream()
+                        .mapToLong(node -> Info.configurationVersion(snapshot.infoOf(node)))
+                        .max()
+                        .orElse(0);
+        for (ClusterNode node : topology.nodes()) {
+            long own = Info.configurationVersion(snapshot.infoOf(node));
+            if (newest > 0 && own < newest && snapshot.answerOf(node).isPresent()) {
+                findings.add(
+                        new Finding(
+                                Finding.Check.CONFIGURATION_OUTDATED,
+                                Finding.Severity.WARN,
+                                "node " + node.name(),
+                                own < 0
+                                        ? "it cannot store the cluster's configuration"
+                                        : "it has version "
+                                                + own
+                                                + " of the stored configuration, and others have "
+                                                + newest,
+                                own < 0
+                                        ? "upgrade that node, or clusterctl replace-node "
+                                                + node.name()
+                                        : "clusterctl config sync"));
+            }
+        }
+    }
+}

@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.load;
+
+import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.controlplane.load.ShardUsage.HotKey;
+import dev.dunlin.controlplane.nodeclient.Info;
+import dev.dunlin.controlplane.nodeclient.NodeClient;
+import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.nodeclient.Reply;
+import dev.dunlin.controlplane.nodeclient.Round;
+import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.controlplane.topology.Topology;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Measures the load of every primary: it reads their counters when it is created, and again at [#end].
+///
+/// Thread: the caller's; it asks the nodes and blocks.
+public final class LoadSample {
+    public static final int WINDOW_MS_MIN = 100;
+
+    /// clusterctl waits 30 s for a reply.
+    public static final int WINDOW_MS_MAX = 20_000;
+
+    /// HOTKEYS reports no more.
+    public static final int KEYS_MAX = 64;
+
+    /// A session of HOTKEYS ends by itself after this time, in case the control plane dies.
+    private static final int SESSION_SECONDS = 30;
+
+    private static final double MICROSECONDS = 1e6;
+
+    /// The counters of a primary at one moment. Null for what it did not report.
+    private record Reading(
+            long atNs,
+            @Nullable Usage total,
+            @Nullable Map<Integer, Usage> slots,
+            String problem) {}
+
+    private final NodeClient client;
+    private final Round round;
+    private final LongSupplier clockNs;
+    private final int keysMax;
+    private final Map<HostPort, ClusterNode> primaries = new LinkedHashMap<>();
+    private final Map<HostPort, Boolean> sessions;
+    private final Map<HostPort, Reading> first;
+
+    /// @param keysMax how many hot keys each primary is to find; 0 for none
+    public LoadSample(
+            NodeClient client, Round round, LongSupplier clockNs, Topology topology, int keysMax) {
+        this.client = client;
+        this.round = round;
+        this.clockNs = clockNs;
+        this.keysMax = keysMax;
+        for (ClusterNode primary : topology.primaries()) {
+            if (primary.address() != null && (primary.isUsable() || !primary.slots().isEmpty())) {
+                primaries.put(primary.address(), primary);
+            }
+        }
+        first = round.ask(primaries.keySet(), node -> read(node, false));
+        sessions = keysMax == 0 ? Map.of() : round.ask(primaries.keySet(), this::startSession);
+    }
+
+    /// {@return the load of each primary since the start, in the order of their slots}
+    public List<ShardUsage> end() {
+        Map<HostPort, ShardUsage> usage = round.ask(primaries.keySet(), this::usage);
+        return primaries.keySet().stream()
+                .map(node -> Objects.requireNonNull(usage.get(node)))
+                .toList();
+    }
+
+    private ShardUsage usage(HostPort node) {
+        Reading before = Objects.requireNonNull(first.get(node));
+        Reading after = read(node, true);
+        double seconds = Math.max(1, after.atNs() - before.atNs()) / 1e9;
+        String problem = before.problem().isEmpty() ? after.problem() : before.problem();
+        List<HotKey> keys = List.of();
+        try {
+            keys = keysMax == 0 ? keys : hotKeys(node);
+        } catch (NodeException e) {
+            problem = problem.isEmpty() ? "no hot keys: " + e.text() : problem;
+        }
+        Map<Integer, Usage> slotsBefore = before.slots();
+        Map<Integer, Usage> slots = slotsBefore == null ? null : after.slots();
+        if (slotsBefore != null && slots != null) {
+            slots.replaceAll((slot, counters) ->
+                    counters.perSecondSince(slotsBefore.getOrDefault(slot, Usage.NONE), seconds));
+        }
+        return new ShardUsage(
+                Objects.requireNonNull(primaries.get(node)),
+                before.total() == null || after.total() == null
+                        ? Usage.NONE
+                        : after.total().perSecondSince(before.total(), seconds),
+                slots,
+                keys,
+                problem);
+    }
+
+    private Reading read(HostPort node, boolean withMemory) {
+        Usage total = null;
+        long atNs = clockNs.getAsLong();
+        try {
+            Map<String, String> info = client.info(node);
+            atNs = clockNs.getAsLong();
+            total =
+                    new Usage(
+                            (double) Info.number(info, "total_commands_processed", 0),
+                            seconds(info, "used_cpu_user") + seconds(info, "used_cpu_sys"),
+                            (double) Info.number(info, "total_net_input_bytes", 0),
+                            (double) Info.number(info, "total_net_output_bytes", 0),
+                            Info.keys(info),
+                            Info.number(info, "used_memory", 0));
+            return new Reading(
+                    atNs,
+                    total,
+                    slots(
+                            withMemory
+                                    ? client.ask(node, "CLUSTER", "SLOT-LOAD", "MEMORY")
+                                    : client.ask(node, "CLUSTER", "SLOT-LOAD")),
+                    "");
+        } catch (NodeException e) {
+            return new Reading(
+                    atNs,
+                    total,
+                    null,
+                    e.reason() == NodeException.Reason.OTHER
+                            ? node
+                                    + " is a redis-server or an older Dunlin, which does not count commands by slot"
+                            : e.text());
+        }
+    }
+
+    private static double seconds(Map<String, String> info, String field) {
+        String text = info.getOrDefault(field, "").strip();
+        return text.matches("\\d+\\.?\\d*") ? Double.parseDouble(text) : 0;
+    }
+
+    private static Map<Integer, Usage> slots(Reply reply) {
+        var slots = new TreeMap<Integer, Usage>();
+        for (Reply row : reply.list()) {
+            long[] numbers = row.list().stream().mapToLong(Reply::number).toArray();
+            if (numbers.length >= 7 && numbers[0] >= 0 && numbers[0] < Slot.COUNT) {
+                slots.put(
+                        (int) numbers[0],
+                        new Usage(
+                                (double) numbers[1],
+                                numbers[2] / MICROSECONDS,
+                                (double) numbers[3],
+                                (double) numbers[4],
+                                numbers[5],
+                                numbers[6]));
+            }
+        }
+        return slots;
+    }
+
+    /// {@return whether the session is ours} If somebody else has one running, its results are used.
+    private boolean startSession(HostPort node) {
+        try {
+            Reply _ =
+                    client.ask(
+                            node,
+                            "HOTKEYS",
+                            "START",
+                            "METRICS",
+                            "2",
+                            "CPU",
+                            "NET",
+                            "COUNT",
+                            Integer.toString(keysMax),
+                            "DURATION",
+                            Integer.toString(SESSION_SECONDS));
+            return true;
+        } catch (NodeException _) {
+            // HOTKEYS GET reports any lasting error.
+            return false;
+        }
+    }
+
+    private List<HotKey> hotKeys(HostPort node) throws NodeException {
+        if (sessions.getOrDefault(node, false)) {
+            Reply _ = client.ask(node, "HOTKEYS", "STOP");
+        }
+        var keys = new ArrayList<HotKey>();
+        for (Reply session : client.ask(node, "HOTKEYS", "GET").list()) {
+            Map<String, Reply> fields = session.fields();
+            Reply none = new Reply.Nil();
+            double perSecond =
+                    fields.getOrDefault("sample-ratio", none).number()
+                            * 1000.0
+                            / Math.max(
+                                    1,
+                                    fields.getOrDefault("collection-duration-ms", none).number());
+            Map<String, Reply> cpu = fields.getOrDefault("by-cpu-time-us", none).fields();
+            Map<String, Reply> bytes = fields.getOrDefault("by-net-bytes", none).fields();
+            Stream.concat(cpu.keySet().stream(), bytes.keySet().stream())
+                    .distinct()
+                    .forEach(name ->
+                            keys.add(
+                                    new HotKey(
+                                            name,
+                                            rate(cpu.get(name), perSecond / MICROSECONDS),
+                                            rate(bytes.get(name), perSecond))));
+        }
+        return keys;
+    }
+
+    private static @Nullable Double rate(@Nullable Reply sum, double factor) {
+        return sum == null ? null : sum.number() * factor;
+    }
+}

@@ -1,0 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Measures the load of shards, slots and keys.
+///
+/// Read [LoadSample] first, which asks the primaries twice; then [ShardUsage], its result; then [BigKeyScan].
+@NullMarked
+package dev.dunlin.controlplane.load;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.controlplane.topology.Sha256;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/// Versions of the stored configuration, one file each, named by the digest of its content. Steps refer to them by digest, so that
+/// no password hash is in a journal or a plan.
+///
+/// Thread: any.
+final class ConfigurationFiles {
+    /// How many files are kept besides those that the history needs: two for each plan that may still be started.
+    private static final int UNUSED_MAX = 2 * PlanCache.PLANS_MAX;
+
+    private static final String SUFFIX = ".configuration";
+
+    private final Path directory;
+
+    ConfigurationFiles(Path directory) {
+        this.directory = directory;
+    }
+
+    /// Writes a version. {@return its digest}
+    synchronized String keep(StoredConfiguration configuration) throws IOException {
+        byte[] bytes = configuration.text().getBytes(ISO_8859_1);
+        String digest = Sha256.shortHex(bytes);
+        AtomicFile.replace(directory.resolve(digest + SUFFIX), bytes);
+        return digest;
+    }
+
+    synchronized StoredConfiguration read(String digest) throws IOException {
+        Path file = directory.resolve(digest + SUFFIX);
+        byte[] bytes = Files.readAllBytes(file);
+        if (!Sha256.shortHex(bytes).equals(digest)) {
+            throw new IOException(file + " is damaged");
+        }
+        return StoredConfiguration.parse(new String(bytes, ISO_8859_1));
+    }
+
+    /// Deletes the oldest files whose digests are not `needed`.
+    synchronized void prune(Set<String> needed) throws IOException {
+        var unused = new HashMap<Path, Long>();
+        try (var files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
+            for (Path file : files) {
+                if (!needed.contains(String.valueOf(file.getFileName()).replace(SUFFIX, ""))) {
+                    unused.put(file, Files.getLastModifiedTime(file).toMillis());
+                }
+            }
+        }
+        for (var file :
+                unused.entrySet().stream()
+                        .sorted(Map.Entry.<Path, Long>comparingByValue().reversed())
+                        .skip(UNUSED_MAX)
+                        .toList()) {
+            Files.delete(file.getKey());
+        }
+    }
+}

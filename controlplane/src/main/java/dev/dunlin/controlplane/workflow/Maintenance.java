@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow;
+
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.HostPort;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// Plans restarts, drains, replacements of nodes, and changes of the cluster's size.
+///
+/// A target is a node or a host; see [Target]. For `settleMs`, see [Step.AwaitClients].
+///
+/// Thread: any; calls ask the nodes and block.
+public final class Maintenance {
+    private static final int SETTLE_MS_MAX = 3_600_000;
+
+    private final Changes changes;
+
+    public Maintenance(Changes changes) {
+        this.changes = changes;
+    }
+
+    /// @param targets empty for all nodes
+    public Plan restart(List<String> targets, RollingRestart.Options options) throws Refused {
+        requireSettle(options.settleMs());
+        ClusterSnapshot snapshot = changes.settled();
+        var nodes = new TreeSet<>(Comparator.comparing(ClusterNode::name));
+        for (String target : targets) {
+            nodes.addAll(Target.of(snapshot, target).nodes());
+        }
+        if (targets.isEmpty()) {
+            nodes.addAll(snapshot.topology().nodes());
+        }
+        return changes.keep(
+                new RollingRestart(snapshot, changes.configurations(snapshot), options)
+                        .plan(List.copyOf(nodes), changes.drained(snapshot)));
+    }
+
+    public Plan drain(String target, int settleMs) throws Refused {
+        requireSettle(settleMs);
+        ClusterSnapshot snapshot = changes.settled();
+        return changes.checked(
+                Drain.plan(
+                        snapshot, Target.of(snapshot, target), changes.drained(snapshot), settleMs),
+                snapshot);
+    }
+
+    public Plan uncordon(String text) throws Refused {
+        ClusterSnapshot snapshot = changes.settled();
+        Cordons cordons = changes.runner().store().cordons();
+        // A drained host may have no members any more.
+        Target target =
+                cordons.find(text).isPresent()
+                        ? new Target(text, text, List.of())
+                        : Target.of(snapshot, text);
+        Cordons.Cordon cordon =
+                cordons.find(target.key())
+                        .orElseThrow(() ->
+                                new Refused(
+                                        Refused.Code.NOT_FOUND,
+                                        target.name()
+                                                + " was not drained"
+                                                + (cordons.all().isEmpty()
+                                                        ? ""
+                                                        : "; these were: "
+                                                                + cordons.all().stream()
+                                                                        .map(each ->
+                                                                                snapshot.topology()
+                                                                                        .find(
+                                                                                                each
+                                                                                                        .target())
+                                                                                        .map(
+                                                                                                ClusterNode
+                                                                                                        ::name)
+                                                                                        .orElse(
+                                                                                                each
+                                                                                                        .target()))
+                                                                        .collect(
+                                                                                Collectors.joining(
+                                                                                        ", "))),
+                                        "clusterctl status"));
+        return changes.keep(Drain.uncordon(snapshot, cordon, target.name()));
+    }
+
+    public Plan replace(String name, HostPort address, int settleMs) throws Refused {
+        requireSettle(settleMs);
+        ClusterSnapshot snapshot = changes.settled();
+        ClusterNode old = Changes.require(snapshot.topology(), name);
+        LosslessPlans.requireNotOnlyCopy(snapshot, old);
+        List<NodeProbe> fresh = changes.probe(List.of(address));
+        return changes.checkedJoin(
+                ReplaceNode.plan(snapshot, old, fresh.getFirst(), settleMs), snapshot, fresh, true);
+    }
+
+    /// {@return how many empty nodes [#scale] needs}
+    public int nodesNeeded(Scale.Size size) throws Refused {
+        ClusterSnapshot snapshot = changes.settled();
+        return new Scale(snapshot, size, changes.drained(snapshot)).nodesNeeded();
+    }
+
+    public Plan scale(Scale.Size size, List<HostPort> addresses, int settleMs) throws Refused {
+        requireSettle(settleMs);
+        ClusterSnapshot snapshot = changes.settled();
+        var scale = new Scale(snapshot, size, changes.drained(snapshot));
+        List<NodeProbe> fresh = changes.probe(addresses);
+        return changes.checkedJoin(scale.plan(fresh, settleMs), snapshot, fresh, true);
+    }
+
+    public Plan spreadReplicas() throws Refused {
+        ClusterSnapshot snapshot = changes.settled();
+        return changes.checked(SpreadReplicas.plan(snapshot), snapshot);
+    }
+
+    private static void requireSettle(int settleMs) throws Refused {
+        if (settleMs < 0 || settleMs > SETTLE_MS_MAX) {
+            throw new Refused(
+                    Refused.Code.INVALID,
+                    "the time to wait for clients must be between 0 and one hour",
+                    "the same with --settle 10");
+        }
+    }
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow;
+
+import dev.dunlin.clusterbus.model.ConfigItem;
+import dev.dunlin.controlplane.configuration.NodeConfiguration;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Info;
+import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.HostPort;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Carries out the restart of one node. The control plane runs no commands on machines, so it only asks its caller to restart the node.
+///
+/// It asks when the cluster can do without the node. The step is done when the node has a new `run_id` and is in sync again.
+///
+/// Thread: that of the workflow.
+final class NodeRestart {
+    private static final String STOPPED = "no further node was restarted";
+
+    private final StepContext context;
+    private final Step.RestartNode step;
+    private final HostPort address;
+    private final long beganNs;
+    private boolean asked;
+
+    NodeRestart(StepContext context, Step.RestartNode step) {
+        this.context = context;
+        this.step = step;
+        this.address = step.node().address();
+        this.beganNs = context.pacer().nowNs();
+    }
+
+    void run() throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        try {
+            context.await(step.text(), context.retry().dataDeadline(), this::restarted);
+        } finally {
+            context.meter().toRestart(null);
+        }
+        context.await(step.text(), context.retry().dataDeadline(), this::inSync);
+        context.await(step.text(), this::unchanged);
+    }
+
+    private @Nullable String restarted() throws NodeException, Failure.StepFailed {
+        if (!step.runId().equals(context.client().info(address).get("run_id"))) {
+            return null;
+        }
+        if (!asked) {
+            String obstacle = obstacle(context.snapshot());
+            if (obstacle != null) {
+                if (context.pacer().nowNs() - beganNs > context.retry().deadline().toNanos()) {
+                    throw new Failure.StepFailed(
+                            "NOT_SAFE",
+                            address + " cannot be restarted now: " + obstacle,
+                            STOPPED,
+                            "clusterctl check");
+                }
+                return obstacle;
+            }
+            asked = true;
+            context.meter().toRestart(address);
+        }
+        return "clusterctl restart is to restart " + address;
+    }
+
+    /// {@return why the node must not be stopped now, or null}
+    private @Nullable String obstacle(ClusterSnapshot snapshot) {
+        if (!step.asPrimary()
+                && snapshot.topology()
+                        .node(step.node().id())
+                        .filter(node -> !node.slots().isEmpty())
+                        .isPresent()) {
+            return "it has become a primary";
+        }
+        return RollingRestart.problem(snapshot);
+    }
+
+    private @Nullable String inSync() throws NodeException, Failure.StepFailed {
+        ClusterNode self = StepRunner.self(context, step.node());
+        ClusterSnapshot snapshot = context.snapshot();
+        ClusterNode member = snapshot.topology().node(self.id()).orElse(self);
+        return RollingRestart.problem(snapshot, member);
+    }
+
+    private @Nullable String unchanged() throws NodeException, Failure.StepFailed {
+        if (step.appendOnly()
+                && Info.number(context.client().info(address), "aof_enabled", 0) == 0) {
+            throw changed("its append-only file", "clusterctl config set appendonly=yes");
+        }
+        if (!step.users().isEmpty()) {
+            NodeConfiguration now = context.client().configuration(address);
+            List<ConfigItem> lost =
+                    step.users().stream()
+                            .map(name -> new ConfigItem(ConfigItem.Kind.USER, name))
+                            .filter(user -> !now.values().containsKey(user))
+                            .toList();
+            if (!lost.isEmpty() && now.shows(ConfigItem.Kind.USER)) {
+                throw changed(
+                        "the " + ConfigItem.text(lost),
+                        "clusterctl user set " + lost.getFirst().name());
+            }
+        }
+        return null;
+    }
+
+    private Failure.StepFailed changed(String lost, String fix) {
+        return new Failure.StepFailed(
+                "CONFIGURATION_LOST",
+                address + " has come back without " + lost,
+                STOPPED,
+                fix
+                        + ", then clusterctl restart again (or with --accept-changes, if this is intended)");
+    }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow;
+
+import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.controlplane.nodeclient.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
+
+/// The commands of a Dunlin node in a [FakeCluster] that the control plane sends as plain words.
+final class FakeCommands {
+    private static final Reply OK = new Reply.Text("OK");
+
+    private FakeCommands() {}
+
+    static Reply run(FakeCluster cluster, FakeCluster.Node node, List<String> words) {
+        StoredConfiguration stored = node.stored;
+        return switch (stored == null ? "" : words.get(0) + " " + words.get(1)) {
+            case "STOREDCONFIG GET" -> new Reply.Text(Objects.requireNonNull(stored).text());
+            case "STOREDCONFIG CHECK" ->
+                    words.get(2).contains("invalid")
+                            ? new Reply.Failed("ERR a value is not valid")
+                            : OK;
+            case "STOREDCONFIG APPLY" ->
+                    apply(
+                            node,
+                            Objects.requireNonNull(stored),
+                            StoredConfiguration.parse(words.get(2)),
+                            words.contains("FORCE"));
+            case "CLUSTER SLOT-LOAD" -> slotLoad(cluster, node);
+            default -> new Reply.Failed("ERR unknown command");
+        };
+    }
+
+    private static Reply apply(
+            FakeCluster.Node node,
+            StoredConfiguration stored,
+            StoredConfiguration next,
+            boolean force) {
+        if (next.equals(stored)) {
+            return OK;
+        }
+        if (node.diskFull || (!force && next.version() <= stored.version())) {
+            return new Reply.Failed(
+                    node.diskFull
+                            ? "ERR cannot write the file"
+                            : "ERR this node already has another stored configuration");
+        }
+        next.removedSince(stored).forEach(node.configuration::remove);
+        node.configuration.putAll(next.setSince(stored));
+        node.stored = next;
+        return OK;
+    }
+
+    private static Reply slotLoad(FakeCluster cluster, FakeCluster.Node node) {
+        int polls = ++node.loadPolls;
+        var rows = new ArrayList<Reply>();
+        node.slots.forEach(slot -> {
+            long commands = polls * cluster.commandsOfSlot[slot];
+            long keys = node.data.keys(slot).size();
+            rows.add(
+                    new Reply.Array(
+                            LongStream.of(
+                                            slot,
+                                            commands,
+                                            commands,
+                                            0,
+                                            0,
+                                            keys,
+                                            keys * FakeCluster.KEY_BYTES)
+                                    .<Reply>mapToObj(Reply.Whole::new)
+                                    .toList()));
+        });
+        return new Reply.Array(rows);
+    }
+}
