@@ -6,9 +6,13 @@ import dev.dunlin.controlplane.InProcessControlPlane;
 import dev.dunlin.controlplane.secrets.NodeLogin;
 import dev.dunlin.controlplane.v1.CheckServiceGrpc;
 import dev.dunlin.controlplane.v1.ClusterServiceGrpc;
+import dev.dunlin.controlplane.v1.ConfigurationServiceGrpc;
 import dev.dunlin.controlplane.v1.DurabilityServiceGrpc;
 import dev.dunlin.controlplane.v1.ErrorDetail;
+import dev.dunlin.controlplane.v1.EventServiceGrpc;
 import dev.dunlin.controlplane.v1.FailoverServiceGrpc;
+import dev.dunlin.controlplane.v1.LoadServiceGrpc;
+import dev.dunlin.controlplane.v1.MaintenanceServiceGrpc;
 import dev.dunlin.controlplane.v1.NodeServiceGrpc;
 import dev.dunlin.controlplane.v1.PlanServiceGrpc;
 import dev.dunlin.controlplane.v1.WorkflowServiceGrpc;
@@ -184,6 +188,26 @@ public final class Connection implements AutoCloseable {
                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }
 
+    public ConfigurationServiceGrpc.ConfigurationServiceBlockingStub configuration() {
+        return ConfigurationServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    public MaintenanceServiceGrpc.MaintenanceServiceBlockingStub maintenance() {
+        return MaintenanceServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    public LoadServiceGrpc.LoadServiceBlockingStub load() {
+        return LoadServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    public EventServiceGrpc.EventServiceBlockingStub events() {
+        return EventServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    }
+
     public CheckServiceGrpc.CheckServiceBlockingStub checks() {
         return CheckServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
@@ -236,6 +260,15 @@ public final class Connection implements AutoCloseable {
                     "the control plane at " + name + " did not answer in time",
                     "not known",
                     "clusterctl workflow list");
+        }
+        if (code == Status.Code.UNIMPLEMENTED) {
+            return new CliException(
+                    ExitCode.PRECONDITION,
+                    "the control plane at "
+                            + name
+                            + " is older than this clusterctl, and lacks this command",
+                    "nothing was changed",
+                    "upgrade the control plane, or use --seed HOST:PORT of a node");
         }
         String text = String.valueOf(e.getStatus().getDescription()).lines().findFirst().orElse("");
         if (text.contains("http2")) {

@@ -56,9 +56,7 @@ final class AcceptLossCommand implements Callable<Integer> {
                 AcceptLossRequest.newBuilder()
                         .setNode(node)
                         .setInPlaceOf(lost)
-                        .setOptions(
-                                dev.dunlin.controlplane.v1.ChangeOptions.newBuilder()
-                                        .setDryRun(true))
+                        .setOptions(ChangeOptions.planOnly())
                         .build();
         try (Connection connection = session.connect(common)) {
             Plan plan = connection.call(c -> c.durability().acceptLoss(request)).getPlan();

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
-import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.local.ClusterDirectory;
-import dev.dunlin.cli.local.ClusterState;
-import dev.dunlin.cli.local.LocalCluster;
 import dev.dunlin.controlplane.v1.AddNodeRequest;
 import dev.dunlin.controlplane.v1.Plan;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,7 +60,8 @@ final class AddNodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--no-copy",
-            description = "Do not copy settings, users and function libraries to the node.")
+            description =
+                    "Give the node only the stored configuration, and not what else the primaries agree on.")
     boolean noCopy;
 
     @Mixin CommonOptions common = new CommonOptions();
@@ -74,11 +72,15 @@ final class AddNodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (address.isEmpty()) {
-            return addLocal();
-        }
         try (Connection connection = session.connect(common)) {
-            var _ = carryOut(connection, plan(connection, address));
+            new LocalNodes(session, common)
+                    .change(
+                            node,
+                            address.isEmpty() ? List.of() : List.of(address),
+                            1,
+                            new ChangeFlow(session, connection, common.output, change),
+                            command(),
+                            addresses -> plan(connection, addresses.getFirst()));
         }
         return ExitCode.OK.status();
     }
@@ -91,70 +93,17 @@ final class AddNodeCommand implements Callable<Integer> {
                         .setPrimary(primary)
                         .setRebalance(rebalance)
                         .setSkipCopy(noCopy)
-                        .setOptions(
-                                dev.dunlin.controlplane.v1.ChangeOptions.newBuilder()
-                                        .setDryRun(true))
+                        .setOptions(ChangeOptions.planOnly())
                         .build();
         return connection.call(c -> c.nodes().add(request)).getPlan();
     }
 
-    private ChangeFlow.Outcome carryOut(Connection connection, Plan plan) {
-        return new ChangeFlow(session, connection, common.output, change)
-                .run(plan, commandWithYes());
-    }
-
-    private String commandWithYes() {
+    private String command() {
         var command = new StringBuilder("clusterctl add-node");
-        command.append(address.isEmpty() ? "" : " " + address);
         command.append(replica && primary.isEmpty() ? " --replica" : "");
         command.append(primary.isEmpty() ? "" : " --primary " + primary);
         command.append(rebalance ? " --rebalance" : "");
         command.append(noCopy ? " --no-copy" : "");
-        return command.append(" --yes").toString();
-    }
-
-    /// Starts a node and lets it join. When it does not join, it is stopped and deleted again.
-    private int addLocal() {
-        var directory = new ClusterDirectory(session.directory(common));
-        ClusterState state =
-                directory
-                        .load()
-                        .orElseThrow(() ->
-                                new CliException(
-                                        ExitCode.NOT_FOUND,
-                                        "there is no local cluster in "
-                                                + directory.path()
-                                                + " to start a node for",
-                                        "nothing was started",
-                                        "clusterctl add-node HOST:PORT"));
-        session.requireOurs(common, state);
-        var cluster =
-                new LocalCluster(directory, node.launcher(session.environment()), session::note);
-        try (var _ = directory.lock();
-                Connection connection = session.connect(common)) {
-            var process = cluster.addNode(state);
-            boolean keep = false;
-            try {
-                session.terminal()
-                        .err()
-                        .println("started " + process.name() + " (pid " + process.pid() + ")");
-                var plan = plan(connection, "127.0.0.1:" + process.port());
-                // Once the work has begun the node may be a member already, so it has to stay.
-                keep = true;
-                keep = carryOut(connection, plan) != ChangeFlow.Outcome.NOT_RUN;
-            } catch (CliException e) {
-                keep =
-                        keep
-                                && (e.exitCode() == ExitCode.FAILED
-                                        || e.exitCode() == ExitCode.CANCELLED
-                                        || e.exitCode() == ExitCode.TIMED_OUT);
-                throw e;
-            } finally {
-                if (!keep && cluster.removeNode(process.port())) {
-                    session.terminal().err().println("stopped " + process.name() + " again");
-                }
-            }
-        }
-        return ExitCode.OK.status();
+        return command.toString();
     }
 }

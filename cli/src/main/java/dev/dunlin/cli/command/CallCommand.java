@@ -32,9 +32,9 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  clusterctl call --primaries DBSIZE",
-            "  clusterctl call CONFIG SET maxmemory-policy allkeys-lru",
-            "  clusterctl call --primaries --stdin FUNCTION LOAD REPLACE <library.lua",
-            "  clusterctl call -- ACL SETUSER app -@admin",
+            "  clusterctl call --replicas BGSAVE",
+            "  clusterctl call --stdin SCRIPT LOAD <script.lua",
+            "  clusterctl call -- SLOWLOG GET -1",
             "  clusterctl call -o json CONFIG GET appendonly"
         })
 final class CallCommand implements Callable<Integer> {

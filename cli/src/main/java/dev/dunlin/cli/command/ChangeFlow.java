@@ -11,6 +11,7 @@ import dev.dunlin.controlplane.v1.Plan;
 import dev.dunlin.controlplane.v1.StartWorkflowRequest;
 import dev.dunlin.controlplane.v1.Workflow;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /// How every change runs: show the plan, ask for confirmation, start it, follow it.
 final class ChangeFlow {
@@ -18,12 +19,19 @@ final class ChangeFlow {
     private final Connection connection;
     private final OutputFormat format;
     private final ChangeOptions options;
+    private Consumer<Workflow> restarter = _ -> {};
 
     ChangeFlow(Session session, Connection connection, OutputFormat format, ChangeOptions options) {
         this.session = session;
         this.connection = connection;
         this.format = format;
         this.options = options;
+    }
+
+    /// {@return this flow, which calls `restart` whenever its workflow asks for the restart of a node}
+    ChangeFlow restartingWith(Consumer<Workflow> restart) {
+        restarter = restart;
+        return this;
     }
 
     /// Whether the plan was carried out.
@@ -48,7 +56,8 @@ final class ChangeFlow {
     Outcome run(Plan plan, String commandWithYes, Runnable approved) {
         boolean nothing = plan.getStepsCount() == 0;
         if (options.dryRun || nothing) {
-            session.print(format, PlanView.render(plan), Document.of(plan));
+            session.print(
+                    format, PlanView.render(plan, options.slotsPerSecondMax()), Document.of(plan));
             return Outcome.NOT_RUN;
         }
         if (!options.yes && !costsNothing(plan)) {
@@ -67,9 +76,14 @@ final class ChangeFlow {
                     Document.of(started));
             return Outcome.DETACHED;
         }
+        return follow(started);
+    }
+
+    /// Follows a workflow to its end. Throws [CliException] unless it succeeds.
+    Outcome follow(Workflow started) {
         Workflow ended =
                 new WorkflowWatcher(session.terminal(), connection)
-                        .watch(started, options.timeoutSeconds);
+                        .watch(started, options.timeoutSeconds, restarter);
         if (format != OutputFormat.TABLE) {
             session.print(format, "", Document.of(ended));
         }
@@ -90,14 +104,15 @@ final class ChangeFlow {
     private void approve(Plan plan, String commandWithYes) {
         var terminal = session.terminal();
         if (!terminal.interactive()) {
-            session.print(format, PlanView.render(plan), Document.of(plan));
+            session.print(
+                    format, PlanView.render(plan, options.slotsPerSecondMax()), Document.of(plan));
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
                     "the plan was not carried out: it needs confirmation, and there is no terminal",
                     "nothing was changed",
                     commandWithYes);
         }
-        terminal.err().print(PlanView.render(plan));
+        terminal.err().print(PlanView.render(plan, options.slotsPerSecondMax()));
         if (!terminal.confirm("Carry this out?")) {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
@@ -115,6 +130,7 @@ final class ChangeFlow {
                         .setRequestId(UUID.randomUUID().toString())
                         .setReason(options.reason)
                         .setSlotsPerSecondMax(options.slotsPerSecondMax())
+                        .setBackoff(options.backoff())
                         .build();
         return connection.call(c -> c.workflows().start(request));
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import dev.dunlin.controlplane.v1.BackoffLimits;
 import picocli.CommandLine.Option;
 
 /// Options of every command that changes a cluster.
@@ -35,5 +36,15 @@ class ChangeOptions {
     /// {@return how fast slots may move, 0 for no limit}
     int slotsPerSecondMax() {
         return 0;
+    }
+
+    /// {@return when a slot migration slows down}
+    BackoffLimits backoff() {
+        return BackoffLimits.getDefaultInstance();
+    }
+
+    /// {@return the options of a request that only asks for the plan}
+    static dev.dunlin.controlplane.v1.ChangeOptions planOnly() {
+        return dev.dunlin.controlplane.v1.ChangeOptions.newBuilder().setDryRun(true).build();
     }
 }

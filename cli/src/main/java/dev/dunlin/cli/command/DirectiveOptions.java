@@ -54,7 +54,7 @@ final class DirectiveOptions {
                     ExitCode.PRECONDITION,
                     "directives can be changed only while all nodes are stopped",
                     "nothing was changed",
-                    "clusterctl down, then this command again (or, until the next start: clusterctl call CONFIG SET NAME VALUE)");
+                    "clusterctl config set NAME=VALUE (or clusterctl down, then this command again)");
         }
         return state.withDirectives(directives);
     }

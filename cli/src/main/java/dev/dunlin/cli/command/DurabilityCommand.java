@@ -121,9 +121,7 @@ final class DurabilityCommand implements Callable<Integer> {
                                     case disk -> DurabilityStrength.DURABILITY_STRENGTH_DISK;
                                     case memory -> DurabilityStrength.DURABILITY_STRENGTH_MEMORY;
                                 })
-                        .setOptions(
-                                dev.dunlin.controlplane.v1.ChangeOptions.newBuilder()
-                                        .setDryRun(true))
+                        .setOptions(ChangeOptions.planOnly())
                         .build();
         Plan plan = connection.call(c -> c.durability().set(request)).getPlan();
         String commandWithYes =

@@ -63,9 +63,7 @@ final class FailoverCommand implements Callable<Integer> {
                 FailoverRequest.newBuilder()
                         .setNode(node)
                         .setForce(force)
-                        .setOptions(
-                                dev.dunlin.controlplane.v1.ChangeOptions.newBuilder()
-                                        .setDryRun(true))
+                        .setOptions(ChangeOptions.planOnly())
                         .build();
         try (Connection connection = session.connect(common)) {
             var plan = connection.call(c -> c.failovers().execute(request)).getPlan();

@@ -3,7 +3,12 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
+import dev.dunlin.controlplane.v1.LoadMetric;
 import dev.dunlin.controlplane.v1.Plan;
+import dev.dunlin.controlplane.v1.ShardChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /// A plan as text for people.
@@ -13,6 +18,11 @@ final class PlanView {
     private PlanView() {}
 
     static String render(Plan plan) {
+        return render(plan, 0);
+    }
+
+    /// @param slotsPerSecondMax the limit that the plan is to run with; 0 for none
+    static String render(Plan plan, int slotsPerSecondMax) {
         var text = new StringBuilder();
         text.append("PLAN ")
                 .append(Words.kind(plan.getKind()))
@@ -22,7 +32,10 @@ final class PlanView {
                 .append(plan.getFingerprint())
                 .append('\n');
         if (plan.getStepsCount() == 0) {
-            return text.append("Nothing to do.\n").append(warnings(plan)).toString();
+            return text.append(hasLoad(plan) ? shards(plan) : "")
+                    .append("Nothing to do.\n")
+                    .append(warnings(plan))
+                    .toString();
         }
         var moves = new Table("MOVE", "FROM", "TO", "SLOTS", "WHICH");
         int number = 0;
@@ -41,6 +54,7 @@ final class PlanView {
                     .append(Words.count(plan.getSlotsToMove(), "slot"))
                     .append(" with ")
                     .append(Words.count(plan.getKeysToMove(), "key"))
+                    .append(size(plan, slotsPerSecondMax))
                     .append(" while clients go on.\n");
         }
         text.append("Steps\n");
@@ -57,14 +71,57 @@ final class PlanView {
                 .collect(Collectors.joining());
     }
 
+    /// An older control plane gives no estimates.
+    private static String size(Plan plan, int slotsPerSecondMax) {
+        double seconds =
+                Math.max(
+                        plan.getEtaSeconds(),
+                        slotsPerSecondMax > 0
+                                ? (double) plan.getSlotsToMove() / slotsPerSecondMax
+                                : 0);
+        return plan.getEtaSeconds() == 0
+                ? ""
+                : " (about "
+                        + Words.bytes(plan.getBytesToMove())
+                        + ", ETA "
+                        + Words.duration(Math.max(1, seconds))
+                        + ")";
+    }
+
+    private static boolean hasLoad(Plan plan) {
+        return plan.getMetric() != LoadMetric.LOAD_METRIC_UNSPECIFIED;
+    }
+
     private static String shards(Plan plan) {
-        var table = new Table("SHARD", "SLOTS NOW", "AFTER");
-        plan.getShardsList()
-                .forEach(shard ->
-                        table.row(
-                                shard.getPrimaryAddress(),
-                                shard.getSlotsBefore(),
-                                shard.getSlotsAfter()));
+        String metric = Words.metric(plan.getMetric()).toUpperCase(Locale.ROOT);
+        var table =
+                hasLoad(plan)
+                        ? new Table("SHARD", "SLOTS NOW", "AFTER", metric + " NOW", "AFTER")
+                        : new Table("SHARD", "SLOTS NOW", "AFTER");
+        for (ShardChange shard : plan.getShardsList()) {
+            var cells =
+                    new ArrayList<Object>(
+                            List.of(
+                                    shard.getPrimaryAddress(),
+                                    shard.getSlotsBefore(),
+                                    shard.getSlotsAfter()));
+            if (hasLoad(plan)) {
+                cells.addAll(
+                        List.of(
+                                load(plan.getMetric(), shard.getLoadBefore()),
+                                load(plan.getMetric(), shard.getLoadAfter())));
+            }
+            table.row(cells.toArray());
+        }
         return table.isEmpty() ? "" : table.render();
+    }
+
+    private static String load(LoadMetric metric, double load) {
+        return switch (metric) {
+            case LOAD_METRIC_MEMORY -> Words.bytes(Math.round(load));
+            case LOAD_METRIC_CPU -> Words.percent(load);
+            case LOAD_METRIC_OPS, LOAD_METRIC_UNSPECIFIED, UNRECOGNIZED ->
+                    Long.toString(Math.round(load));
+        };
     }
 }

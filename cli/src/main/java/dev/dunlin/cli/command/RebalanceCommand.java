@@ -1,14 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.output.Words;
+import dev.dunlin.controlplane.v1.IsolateSlotGoal;
+import dev.dunlin.controlplane.v1.LoadMetric;
 import dev.dunlin.controlplane.v1.ProposePlanRequest;
 import dev.dunlin.controlplane.v1.RebalanceGoal;
+import dev.dunlin.controlplane.v1.SpreadReplicasGoal;
 import dev.dunlin.controlplane.v1.Weight;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -16,7 +24,7 @@ import picocli.CommandLine.Option;
 /// `clusterctl rebalance`.
 @Command(
         name = "rebalance",
-        description = "Give every primary its share of the slots, moving as few as possible.",
+        description = "Give every primary its share of the slots, the memory or the load.",
         footer = {
             "",
             "Refused (exit 4) if a shard that gets slots lacks the memory for their keys,",
@@ -25,6 +33,9 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  clusterctl rebalance --dry-run       show what would move",
             "  clusterctl rebalance --yes           even shares; empty primaries get theirs",
+            "  clusterctl rebalance --by ops        measure the load, then balance it",
+            "  clusterctl rebalance --isolate-slot 866",
+            "        give a hot slot a shard of its own",
             "  clusterctl rebalance --weight 127.0.0.1:7001=2 --yes",
             "        twice the share of the others",
             "  clusterctl rebalance --weight 127.0.0.1:7003=0 --yes",
@@ -32,6 +43,14 @@ import picocli.CommandLine.Option;
         })
 final class RebalanceCommand implements Callable<Integer> {
     private final Session session;
+
+    /// What to balance.
+    enum By {
+        slots,
+        memory,
+        ops,
+        cpu
+    }
 
     @Mixin MigrationOptions change = new MigrationOptions();
 
@@ -42,13 +61,38 @@ final class RebalanceCommand implements Callable<Integer> {
     Map<String, Double> weights = new LinkedHashMap<>();
 
     @Option(
+            names = "--by",
+            paramLabel = "METRIC",
+            defaultValue = "slots",
+            description = "What to balance: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+    By by = By.slots;
+
+    @Option(
+            names = "--window",
+            paramLabel = "SECONDS",
+            defaultValue = "5",
+            description = "How long to measure ops and cpu, up to 20. Default: ${DEFAULT-VALUE}.")
+    double windowSeconds = 5;
+
+    @Option(
             names = "--threshold",
             paramLabel = "SHARE",
-            defaultValue = "0.02",
             description =
-                    "Do nothing while every primary is this close to its share. Default:"
-                            + " ${DEFAULT-VALUE} (two percent).")
-    double threshold = 0.02;
+                    "By slots: do nothing while every primary is this close to its share. Default: 0.02 (two percent). Otherwise: do nothing unless the busiest shard gains this much. Default: 0.05.")
+    @Nullable Double threshold;
+
+    @Option(
+            names = "--isolate-slot",
+            paramLabel = "SLOT",
+            description =
+                    "Instead, move this slot to a primary without slots, or else move all other slots off its shard.")
+    @Nullable Integer isolatedSlot;
+
+    @Option(
+            names = "--spread-replicas",
+            description =
+                    "Instead, let shards exchange replicas, so that the copies of each are in different zones and on different hosts.")
+    boolean spreadReplicas;
 
     @Option(names = "--skip-empty", description = "Leave primaries without slots as they are.")
     boolean skipEmpty;
@@ -61,21 +105,65 @@ final class RebalanceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        var goal = RebalanceGoal.newBuilder().setThreshold(threshold).setSkipEmpty(skipEmpty);
-        weights.forEach((node, weight) ->
-                goal.addWeights(Weight.newBuilder().setNode(node).setWeight(weight)));
-        var request = ProposePlanRequest.newBuilder().setRebalance(goal).build();
+        boolean balances = by != By.slots || !weights.isEmpty() || threshold != null || skipEmpty;
+        if (Stream.of(balances, isolatedSlot != null, spreadReplicas).filter(given -> given).count()
+                > 1) {
+            throw CliException.usage(
+                    "--isolate-slot and --spread-replicas go with no other goal",
+                    "clusterctl rebalance --help");
+        }
         try (Connection connection = session.connect(common)) {
-            var plan = connection.call(c -> c.plans().propose(request));
-            var yes = new StringBuilder("clusterctl rebalance");
-            weights.forEach((node, weight) ->
-                    yes.append(" --weight ").append(node).append('=').append(weight));
-            if (threshold != 0.02) {
-                yes.append(" --threshold ").append(threshold);
+            if (by == By.ops || by == By.cpu) {
+                session.note("measuring the load for " + Words.duration(windowSeconds) + " ...");
             }
-            yes.append(skipEmpty ? " --skip-empty" : "");
-            new ChangeFlow(session, connection, common.output, change).run(plan, yes + " --yes");
+            var plan = connection.call(c -> c.plans().propose(request()));
+            if (by != By.slots && plan.getMetric() == LoadMetric.LOAD_METRIC_UNSPECIFIED) {
+                throw new CliException(
+                        ExitCode.PRECONDITION,
+                        "the control plane is older than this clusterctl, and balances only slots",
+                        "nothing was changed",
+                        "upgrade the control plane");
+            }
+            new ChangeFlow(session, connection, common.output, change).run(plan, commandWithYes());
             return ExitCode.OK.status();
         }
+    }
+
+    private ProposePlanRequest request() {
+        var request = ProposePlanRequest.newBuilder();
+        if (isolatedSlot != null) {
+            return request.setIsolateSlot(IsolateSlotGoal.newBuilder().setSlot(isolatedSlot))
+                    .build();
+        }
+        if (spreadReplicas) {
+            return request.setSpreadReplicas(SpreadReplicasGoal.getDefaultInstance()).build();
+        }
+        var goal =
+                RebalanceGoal.newBuilder()
+                        .setSkipEmpty(skipEmpty)
+                        .setWindowMs((int) (windowSeconds * 1000))
+                        .setBy(
+                                switch (by) {
+                                    case slots -> LoadMetric.LOAD_METRIC_UNSPECIFIED;
+                                    case memory -> LoadMetric.LOAD_METRIC_MEMORY;
+                                    case ops -> LoadMetric.LOAD_METRIC_OPS;
+                                    case cpu -> LoadMetric.LOAD_METRIC_CPU;
+                                });
+        Optional.ofNullable(threshold).ifPresent(goal::setThreshold);
+        weights.forEach((node, weight) ->
+                goal.addWeights(Weight.newBuilder().setNode(node).setWeight(weight)));
+        return request.setRebalance(goal).build();
+    }
+
+    private String commandWithYes() {
+        var command = new StringBuilder("clusterctl rebalance");
+        command.append(by == By.slots ? "" : " --by " + by);
+        weights.forEach((node, weight) ->
+                command.append(" --weight ").append(node).append('=').append(weight));
+        command.append(threshold == null ? "" : " --threshold " + threshold);
+        command.append(skipEmpty ? " --skip-empty" : "");
+        command.append(isolatedSlot == null ? "" : " --isolate-slot " + isolatedSlot);
+        command.append(spreadReplicas ? " --spread-replicas" : "");
+        return command.append(" --yes").toString();
     }
 }

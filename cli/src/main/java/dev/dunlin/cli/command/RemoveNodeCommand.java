@@ -3,16 +3,11 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.cli.local.ClusterDirectory;
-import dev.dunlin.cli.local.LocalCluster;
 import dev.dunlin.cli.local.ManagedProcess;
-import dev.dunlin.cli.local.NodeLauncher;
+import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.ListNodesRequest;
-import dev.dunlin.controlplane.v1.Node;
 import dev.dunlin.controlplane.v1.RemoveNodeRequest;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,60 +52,33 @@ final class RemoveNodeCommand implements Callable<Integer> {
             var request =
                     RemoveNodeRequest.newBuilder()
                             .setNode(node)
-                            .setOptions(
-                                    dev.dunlin.controlplane.v1.ChangeOptions.newBuilder()
-                                            .setDryRun(true))
+                            .setOptions(ChangeOptions.planOnly())
                             .build();
             var nodes =
                     connection
                             .call(c -> c.nodes().list(ListNodesRequest.getDefaultInstance()))
                             .getNodesList();
-            var plan = connection.call(c -> c.nodes().remove(request)).getPlan().toBuilder();
-            var local = local(nodes);
-            local.ifPresent(process ->
-                    plan.addWarnings(
-                            "then the process "
-                                    + process.name()
-                                    + " (pid "
-                                    + process.pid()
-                                    + ") is stopped, and "
-                                    + session.directory(common).resolve(process.name())
-                                    + " deleted"));
+            var plan = connection.call(c -> c.nodes().remove(request)).getPlan();
+            var local = new LocalNodes(session, common);
+            // The plan of an older control plane does not name the node that leaves.
+            List<ManagedProcess> leaving =
+                    local.processesOf(
+                            nodes.stream()
+                                    .filter(candidate ->
+                                            node.equals(Words.address(candidate))
+                                                    || candidate.getId().startsWith(node))
+                                    .map(Words::address)
+                                    .limit(1)
+                                    .toList());
             var outcome =
                     new ChangeFlow(session, connection, common.output, change)
-                            .run(plan.build(), "clusterctl remove-node " + node + " --yes");
-            if (outcome == ChangeFlow.Outcome.DONE && local.isPresent()) {
-                stop(local.get());
+                            .run(
+                                    local.announce(plan, leaving),
+                                    "clusterctl remove-node " + node + " --yes");
+            if (outcome == ChangeFlow.Outcome.DONE) {
+                local.stop(leaving);
             }
         }
         return ExitCode.OK.status();
-    }
-
-    /// {@return the process to stop once its node has left. One that hosts other nodes too goes on}
-    private Optional<ManagedProcess> local(List<Node> nodes) {
-        var state = new ClusterDirectory(session.directory(common)).load();
-        if (state.isEmpty()) {
-            return Optional.empty();
-        }
-        session.requireOurs(common, state.get());
-        return nodes.stream()
-                .filter(candidate ->
-                        node.equals(candidate.getHost() + ":" + candidate.getPort())
-                                || candidate.getId().startsWith(node))
-                .filter(candidate -> candidate.getHost().equals("127.0.0.1"))
-                .findFirst()
-                .flatMap(found -> state.get().hostOf(found.getPort()))
-                .filter(process -> process.ports() == 1);
-    }
-
-    private void stop(ManagedProcess process) {
-        var directory = new ClusterDirectory(session.directory(common));
-        var cluster =
-                new LocalCluster(directory, new NodeLauncher(Path.of("unused")), session::note);
-        try (var _ = directory.lock()) {
-            if (cluster.removeNode(process.port())) {
-                session.note("stopped " + process.name() + ", deleted its files");
-            }
-        }
     }
 }

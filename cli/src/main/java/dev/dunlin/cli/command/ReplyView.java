@@ -6,7 +6,6 @@ import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.NodeReply;
 import dev.dunlin.controlplane.v1.Reply;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,13 +71,7 @@ final class ReplyView {
 
     private static @Nullable Object value(Reply reply) {
         return switch (reply.getValueCase()) {
-            case TEXT ->
-                    reply.getText().isValidUtf8()
-                            ? reply.getText().toStringUtf8()
-                            : Map.of(
-                                    "base64",
-                                    Base64.getEncoder()
-                                            .encodeToString(reply.getText().toByteArray()));
+            case TEXT -> Document.bytes(reply.getText());
             case INTEGER -> reply.getInteger();
             case ERROR -> Map.of("error", reply.getError());
             case VALUE_NOT_SET -> null;

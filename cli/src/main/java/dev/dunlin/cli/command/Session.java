@@ -19,6 +19,7 @@ import java.util.Map;
 /// @param terminal where to read and write
 /// @param environment directories and variables of this run
 public record Session(Terminal terminal, Environment environment) {
+    private static final String HOME_AND_CLEAR = "\u001b[H\u001b[J";
     private static final int PORT_MAX = 65_535;
     private static final String SERVER_DEFAULT = "127.0.0.1:7000";
 
@@ -123,6 +124,24 @@ public record Session(Terminal terminal, Environment environment) {
     void note(String line) {
         terminal.err().println(line);
         terminal.err().flush();
+    }
+
+    /// Prints one of a series of results. A document in JSON takes one line.
+    void printNext(OutputFormat format, String table, Map<String, Object> document) {
+        terminal.out()
+                .print(
+                        switch (format) {
+                            case TABLE -> table;
+                            case JSON -> Document.renderLine(document) + "\n";
+                            case YAML -> "---\n" + Document.render(format, document);
+                        });
+        terminal.out().flush();
+    }
+
+    /// Same, but on a terminal the table replaces the one before it.
+    void printScreen(OutputFormat format, String table, Map<String, Object> document) {
+        printNext(
+                format, (terminal.outIsTerminal() ? HOME_AND_CLEAR : "") + table + "\n", document);
     }
 
     /// Prints a result: the table, or the document in the wanted format.

@@ -4,7 +4,6 @@ package dev.dunlin.cli.command;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.output.Document;
-import dev.dunlin.cli.output.OutputFormat;
 import dev.dunlin.controlplane.v1.ClusterServiceGrpc;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.GetStatusRequest;
@@ -29,8 +28,6 @@ import picocli.CommandLine.Option;
             "  clusterctl status --seed 10.0.0.5:6379   without a control plane"
         })
 final class StatusCommand implements Callable<Integer> {
-    private static final String HOME_AND_CLEAR = "\u001b[H\u001b[J";
-
     private final Session session;
 
     @Option(
@@ -75,22 +72,16 @@ final class StatusCommand implements Callable<Integer> {
                         .setIntervalMs(
                                 (int) Duration.ofNanos((long) (intervalSeconds * 1e9)).toMillis())
                         .build();
-        var out = session.terminal().out();
+
         try {
             var changes =
                     ClusterServiceGrpc.newBlockingStub(connection.channel()).watchStatus(request);
             while (changes.hasNext()) {
                 ClusterStatus status = changes.next();
-                if (common.output == OutputFormat.JSON) {
-                    out.println(Document.renderLine(Document.of(status)));
-                } else if (common.output == OutputFormat.YAML) {
-                    out.println("---");
-                    out.print(Document.render(OutputFormat.YAML, Document.of(status)));
-                } else {
-                    out.print(session.terminal().outIsTerminal() ? HOME_AND_CLEAR : "");
-                    out.println(StatusView.render(session.terminal(), status));
-                }
-                out.flush();
+                session.printScreen(
+                        common.output,
+                        StatusView.render(session.terminal(), status),
+                        Document.of(status));
             }
         } catch (StatusRuntimeException e) {
             throw connection.refused(e);

@@ -84,30 +84,33 @@ final class StatusView {
                         all, all.without("ID"), few.without("ID"), few.without("ID", "ROLE"), least)
                 .filter(table -> columns <= 0 || table.width() <= columns)
                 .findFirst()
-                .orElse(least.without("LIMIT", "EVICTED"));
+                .orElse(least.without("LIMIT", "EVICTED", "ZONE"));
     }
 
     private static Table nodes(List<Node> nodes, int rangesMax) {
         var table =
                 new Table(
                         "NODE", "ROLE", "ID", "HEALTH", "COUNT", "SLOTS", "KEYS", "MEMORY", "LAG",
-                        "LIMIT", "EVICTED");
+                        "LIMIT", "EVICTED", "ZONE");
         for (Node node : nodes) {
             boolean primary = node.getRole() == NodeRole.NODE_ROLE_PRIMARY;
             table.row(
                     (primary ? "" : "  ") + name(node),
                     Words.role(node.getRole()),
                     Words.shortId(node.getId()),
-                    Words.health(node.getHealth()),
+                    Words.health(node.getHealth()) + (node.getDrained() ? ", drained" : ""),
                     primary ? node.getSlotCount() : "-",
                     primary ? Words.rangesShort(node.getSlotsList(), rangesMax) : "",
                     node.hasKeys() ? node.getKeys() : "-",
                     node.hasUsedMemoryBytes() ? Words.bytes(node.getUsedMemoryBytes()) : "-",
                     lag(node),
                     limit(node),
-                    node.hasEvictedKeys() ? node.getEvictedKeys() : "-");
+                    node.hasEvictedKeys() ? node.getEvictedKeys() : "-",
+                    node.getZone());
         }
-        return table;
+        return nodes.stream().allMatch(node -> node.getZone().isEmpty())
+                ? table.without("ZONE")
+                : table;
     }
 
     /// {@return the first part of the name that the node announces, which is the name of its pod or

@@ -285,12 +285,7 @@ final class UpCommand implements Callable<Integer> {
                 SetDurabilityRequest.newBuilder()
                         .setMode(DurabilityMode.DURABILITY_MODE_LOSSLESS)
                         .build();
-        var dryRun =
-                request.toBuilder()
-                        .setOptions(
-                                dev.dunlin.controlplane.v1.ChangeOptions.newBuilder()
-                                        .setDryRun(true))
-                        .build();
+        var dryRun = request.toBuilder().setOptions(ChangeOptions.planOnly()).build();
         if (connection.call(c -> c.durability().set(dryRun)).getPlan().getStepsCount() > 0) {
             Workflow workflow = connection.call(c -> c.durability().set(request)).getWorkflow();
             WorkflowWatcher.requireSuccess(watcher.watch(workflow, 0));

@@ -16,8 +16,6 @@ import dev.dunlin.controlplane.v1.PauseWorkflowRequest;
 import dev.dunlin.controlplane.v1.ResumeWorkflowRequest;
 import dev.dunlin.controlplane.v1.RetryWorkflowRequest;
 import dev.dunlin.controlplane.v1.Workflow;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -166,7 +164,7 @@ final class WorkflowCommand implements Callable<Integer> {
                 connection
                         .call(c -> c.workflows().list(ListWorkflowsRequest.getDefaultInstance()))
                         .getWorkflowsList();
-        var table = new Table("ID", "KIND", "STATE", "STEPS", "SLOTS", "STARTED", "REASON");
+        var table = new Table("ID", "KIND", "STATE", "STEPS", "SLOTS", "STARTED", "BY", "REASON");
         for (Workflow workflow : workflows) {
             var progress = workflow.getProgress();
             table.row(
@@ -177,7 +175,8 @@ final class WorkflowCommand implements Callable<Integer> {
                     progress.getSlotsTotal() == 0
                             ? "-"
                             : progress.getSlotsDone() + "/" + progress.getSlotsTotal(),
-                    Instant.ofEpochMilli(workflow.getCreatedMs()).truncatedTo(ChronoUnit.SECONDS),
+                    Words.time(workflow.getCreatedMs()),
+                    workflow.getCaller(),
                     workflow.getReason());
         }
         session.print(
@@ -202,6 +201,29 @@ final class WorkflowCommand implements Callable<Integer> {
 
     private void print(Workflow workflow) {
         var text = new StringBuilder(line(workflow)).append('\n');
+        if (verb == Verb.show) {
+            text.append("  started: ")
+                    .append(Words.time(workflow.getCreatedMs()))
+                    .append(
+                            workflow.getCaller().isEmpty()
+                                    ? ""
+                                    : " by " + Words.printable(workflow.getCaller()))
+                    .append('\n');
+            text.append(
+                    workflow.getReason().isEmpty()
+                            ? ""
+                            : "  reason:  " + Words.printable(workflow.getReason()) + "\n");
+            workflow.getMovesList()
+                    .forEach(move ->
+                            text.append(
+                                    "  move:    "
+                                            + move.getSourceAddress()
+                                            + " to "
+                                            + move.getTargetAddress()
+                                            + ": "
+                                            + Words.ranges(move.getSlotsList())
+                                            + "\n"));
+        }
         if (workflow.hasError() && common.output == OutputFormat.TABLE) {
             text.append("  failed: ").append(workflow.getError().getText()).append('\n');
             text.append("  now:    ").append(workflow.getError().getStateNow()).append('\n');

@@ -13,8 +13,10 @@ import dev.dunlin.controlplane.v1.WorkflowServiceGrpc;
 import dev.dunlin.controlplane.v1.WorkflowState;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.HashSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /// Follows a workflow to its end, through restarts of the control plane.
 final class WorkflowWatcher {
@@ -35,7 +37,13 @@ final class WorkflowWatcher {
     ///
     /// Throws [CliException] when `timeoutSeconds` (0 for none) pass first.
     Workflow watch(Workflow started, int timeoutSeconds) {
-        var hook = detachedNote(started.getId());
+        return watch(started, timeoutSeconds, _ -> {});
+    }
+
+    /// Same, and calls `restarter` once for each step that asks for the restart of a node.
+    Workflow watch(Workflow started, int timeoutSeconds, Consumer<Workflow> restarter) {
+        var restartedSteps = new HashSet<Integer>();
+        var hook = detachedNote(started);
         Runtime.getRuntime().addShutdownHook(hook);
         var bar = new ProgressBar(terminal);
         long deadlineNs =
@@ -53,6 +61,11 @@ final class WorkflowWatcher {
                         last = seen.with(changes.next());
                         awaySinceNs = 0;
                         bar.show(last);
+                        if (!last.getProgress().getRestartAddress().isEmpty()
+                                && restartedSteps.add(last.getProgress().getStepsDone())) {
+                            bar.done();
+                            restarter.accept(last);
+                        }
                     }
                 } catch (StatusRuntimeException e) {
                     long nowNs = System.nanoTime();
@@ -98,16 +111,21 @@ final class WorkflowWatcher {
 
     /// A hook that tells the user, after Ctrl-C, what happens to the work: it goes on, unless it
     /// runs in this process.
-    private Thread detachedNote(String id) {
+    private Thread detachedNote(Workflow workflow) {
+        String id = workflow.getId();
         String note =
-                connection.isInProcess()
-                        ? "interrupted; the workflow has stopped, and resumes with the next"
-                                + " clusterctl --seed for this cluster"
-                        : "interrupted; the workflow continues: clusterctl workflow watch "
+                workflow.getKind().equals("RESTART")
+                        ? "interrupted; the workflow waits for the same clusterctl restart again (to stop it: clusterctl workflow cancel "
                                 + id
-                                + " (to stop it: clusterctl workflow cancel "
-                                + id
-                                + ")";
+                                + ")"
+                        : connection.isInProcess()
+                                ? "interrupted; the workflow has stopped, and resumes with the next"
+                                        + " clusterctl --seed for this cluster"
+                                : "interrupted; the workflow continues: clusterctl workflow watch "
+                                        + id
+                                        + " (to stop it: clusterctl workflow cancel "
+                                        + id
+                                        + ")";
         return new Thread(() -> terminal.err().println("\n" + note), "detached-note");
     }
 

@@ -220,6 +220,15 @@ public final class LocalCluster {
     }
 
     private CliException portsTaken(ClusterState state, List<Integer> taken) {
+        if (taken.stream().noneMatch(Ports::accepts)) {
+            return new CliException(
+                    ExitCode.PRECONDITION,
+                    "nothing listens on port "
+                            + taken.getFirst()
+                            + ", but it is in use: an outgoing connection has it, or has just had it (TIME-WAIT)",
+                    "nothing was started",
+                    "clusterctl up again in a minute");
+        }
         String what =
                 "another program listens on "
                         + (taken.size() == 1 ? "port " : "ports ")
@@ -443,8 +452,49 @@ public final class LocalCluster {
         return processes.isRunning(process);
     }
 
-    /// Starts one more node on the next free port. {@return its process}
-    public ManagedProcess addNode(ClusterState state) {
+    /// Starts more nodes on the next free ports. {@return their processes} If one does not start, all are removed again.
+    public List<ManagedProcess> addNodes(ClusterState state, int count) {
+        if (state.nodePorts().size() + count > NODES_MAX) {
+            throw usage("a local cluster has at most " + NODES_MAX + " nodes");
+        }
+        var added = new ArrayList<ManagedProcess>();
+        ClusterState current = state;
+        try {
+            while (added.size() < count) {
+                added.add(startNode(current, node(nextFreePort(current), 1)));
+                current = current.with(added.getLast());
+                directory.save(current);
+                if (added.size() == 1) {
+                    // The first node alone: if its launcher has to build something, it does so
+                    // once.
+                    awaitNode(added.getFirst());
+                }
+            }
+            added.forEach(this::awaitNode);
+        } catch (CliException e) {
+            added.forEach(process -> removeNode(process.port()));
+            throw e;
+        }
+        return added;
+    }
+
+    /// Stops the process of one node, lets it save, and starts it again. It is never killed.
+    public void restartNode(ClusterState state, ManagedProcess process) {
+        processes.terminate(List.of(process));
+        if (!awaitEnd(List.of(process), LOAD_TIMEOUT).isEmpty()) {
+            throw new CliException(
+                    ExitCode.FAILED,
+                    process.name() + " does not stop",
+                    "it is still running",
+                    "read " + log(process));
+        }
+        awaitKilledNodes(state.withProcesses(List.of(process)));
+        ManagedProcess running = startNode(state, process);
+        directory.save(state.with(running));
+        awaitNode(running);
+    }
+
+    private static int nextFreePort(ClusterState state) {
         int port =
                 state.nodePorts().stream()
                                 .mapToInt(Integer::intValue)
@@ -463,15 +513,7 @@ public final class LocalCluster {
                     "nothing was started",
                     "clusterctl add-node HOST:PORT");
         }
-        ManagedProcess process = startNode(state, node(port, 1));
-        directory.save(state.with(process));
-        try {
-            awaitNode(process);
-        } catch (CliException e) {
-            removeNode(port);
-            throw e;
-        }
-        return process;
+        return port;
     }
 
     /// Stops the node at this port and deletes its files. {@return whether it did so}

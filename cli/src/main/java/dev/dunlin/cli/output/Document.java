@@ -7,18 +7,23 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import com.google.protobuf.ByteString;
 import dev.dunlin.controlplane.v1.ClusterDurability;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.Finding;
 import dev.dunlin.controlplane.v1.InSyncSet;
 import dev.dunlin.controlplane.v1.KeyLocation;
+import dev.dunlin.controlplane.v1.LoadMetric;
+import dev.dunlin.controlplane.v1.Move;
 import dev.dunlin.controlplane.v1.Node;
 import dev.dunlin.controlplane.v1.NodeRole;
 import dev.dunlin.controlplane.v1.Plan;
 import dev.dunlin.controlplane.v1.RunCheckResponse;
+import dev.dunlin.controlplane.v1.ShardChange;
 import dev.dunlin.controlplane.v1.SlotRange;
 import dev.dunlin.controlplane.v1.Workflow;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -72,7 +77,8 @@ public final class Document {
         return document;
     }
 
-    private static Map<String, Object> map(Object... pairs) {
+    /// {@return a map of names and values, in this order}
+    public static Map<String, Object> map(Object... pairs) {
         var map = new LinkedHashMap<String, Object>();
         for (int i = 0; i < pairs.length; i += 2) {
             map.put((String) pairs[i], pairs[i + 1]);
@@ -124,6 +130,15 @@ public final class Document {
             map.put("keys", node.getKeys());
             map.put("usedMemoryBytes", node.getUsedMemoryBytes());
             map.put("version", node.getVersion());
+        }
+        if (!node.getDunlinVersion().isEmpty()) {
+            map.put("dunlinVersion", node.getDunlinVersion());
+        }
+        if (!node.getZone().isEmpty()) {
+            map.put("zone", node.getZone());
+        }
+        if (node.getDrained()) {
+            map.put("drained", true);
         }
         if (node.hasMaxMemoryBytes()) {
             map.put("maxMemoryBytes", node.getMaxMemoryBytes());
@@ -209,24 +224,42 @@ public final class Document {
         return map;
     }
 
+    private static List<Map<String, Object>> moves(List<Move> moves) {
+        return moves.stream()
+                .map(move ->
+                        map(
+                                "source",
+                                move.getSourceAddress(),
+                                "target",
+                                move.getTargetAddress(),
+                                "slots",
+                                Words.ranges(move.getSlotsList()),
+                                "slotCount",
+                                move.getSlotCount()))
+                .toList();
+    }
+
     public static Map<String, Object> of(Plan plan) {
-        var moves = new ArrayList<Map<String, Object>>();
-        plan.getMovesList()
-                .forEach(move ->
-                        moves.add(
-                                map(
-                                        "source", move.getSourceAddress(),
-                                        "target", move.getTargetAddress(),
-                                        "slots", Words.ranges(move.getSlotsList()),
-                                        "slotCount", move.getSlotCount())));
         var shards = new ArrayList<Map<String, Object>>();
-        plan.getShardsList()
-                .forEach(shard ->
-                        shards.add(
+        for (ShardChange shard : plan.getShardsList()) {
+            shards.add(
+                    map(
+                            "primary",
+                            shard.getPrimaryAddress(),
+                            "slotsBefore",
+                            shard.getSlotsBefore(),
+                            "slotsAfter",
+                            shard.getSlotsAfter()));
+            if (plan.getMetric() != LoadMetric.LOAD_METRIC_UNSPECIFIED) {
+                shards.getLast()
+                        .putAll(
                                 map(
-                                        "primary", shard.getPrimaryAddress(),
-                                        "slotsBefore", shard.getSlotsBefore(),
-                                        "slotsAfter", shard.getSlotsAfter())));
+                                        "loadBefore",
+                                        shard.getLoadBefore(),
+                                        "loadAfter",
+                                        shard.getLoadAfter()));
+            }
+        }
         var document = of("Plan");
         document.put(
                 "metadata",
@@ -237,16 +270,29 @@ public final class Document {
         document.put(
                 "spec",
                 map(
-                        "kind", plan.getKind(),
-                        "steps", List.copyOf(plan.getStepsList()),
-                        "moves", moves));
+                        "kind",
+                        plan.getKind(),
+                        "steps",
+                        List.copyOf(plan.getStepsList()),
+                        "moves",
+                        moves(plan.getMovesList()),
+                        "by",
+                        Words.metric(plan.getMetric())));
         document.put(
                 "status",
                 map(
-                        "slotsToMove", plan.getSlotsToMove(),
-                        "keysToMove", plan.getKeysToMove(),
-                        "shards", shards,
-                        "warnings", List.copyOf(plan.getWarningsList())));
+                        "slotsToMove",
+                        plan.getSlotsToMove(),
+                        "keysToMove",
+                        plan.getKeysToMove(),
+                        "bytesToMove",
+                        plan.getBytesToMove(),
+                        "etaSeconds",
+                        rounded(plan.getEtaSeconds()),
+                        "shards",
+                        shards,
+                        "warnings",
+                        List.copyOf(plan.getWarningsList())));
         return document;
     }
 
@@ -269,6 +315,9 @@ public final class Document {
                                         "keysPerSecond", rounded(progress.getKeysPerSecond()),
                                         "slotsPerSecond", rounded(progress.getSlotsPerSecond()),
                                         "stallReason", progress.getStallReason()));
+        if (workflow.getMovesCount() > 0) {
+            status.put("moves", moves(workflow.getMovesList()));
+        }
         if (workflow.getPaused()) {
             status.put("paused", true);
         }
@@ -294,11 +343,18 @@ public final class Document {
         document.put(
                 "spec",
                 map(
-                        "kind", workflow.getKind(),
-                        "planId", workflow.getPlanId(),
-                        "planHash", workflow.getPlanHash(),
-                        "reason", workflow.getReason(),
-                        "slotsPerSecondMax", workflow.getSlotsPerSecondMax()));
+                        "kind",
+                        workflow.getKind(),
+                        "planId",
+                        workflow.getPlanId(),
+                        "planHash",
+                        workflow.getPlanHash(),
+                        "reason",
+                        workflow.getReason(),
+                        "caller",
+                        workflow.getCaller(),
+                        "slotsPerSecondMax",
+                        workflow.getSlotsPerSecondMax()));
         document.put("status", status);
         return document;
     }
@@ -317,6 +373,13 @@ public final class Document {
         return document;
     }
 
+    /// {@return bytes as a string, or as `{base64: ...}` if they are not UTF-8}
+    public static Object bytes(ByteString bytes) {
+        return bytes.isValidUtf8()
+                ? bytes.toStringUtf8()
+                : Map.of("base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
+    }
+
     /// {@return a list of documents of one kind}
     public static Map<String, Object> list(String kind, List<Map<String, Object>> items) {
         var document = of(kind);
@@ -324,7 +387,8 @@ public final class Document {
         return document;
     }
 
-    private static double rounded(double value) {
+    /// {@return the value with one digit after the point}
+    public static double rounded(double value) {
         return Double.parseDouble(String.format(Locale.ROOT, "%.1f", value));
     }
 

@@ -3,7 +3,9 @@ package dev.dunlin.cli.output;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Aligned columns, two spaces apart, no frame. A column that holds only numbers is aligned right.
 public final class Table {
@@ -53,23 +55,21 @@ public final class Table {
 
     /// {@return the table as text; every line ends with a line feed and has no trailing spaces}
     public String render() {
+        int[] widths = IntStream.range(0, header.size()).map(this::width).toArray();
+        List<Boolean> numeric =
+                IntStream.range(0, header.size()).mapToObj(this::isNumeric).toList();
         var text = new StringBuilder();
-        line(text, header);
-        rows.forEach(row -> line(text, row));
+        Stream.concat(Stream.of(header), rows.stream())
+                .forEach(cells -> {
+                    var line = new StringJoiner(GAP);
+                    for (int column = 0; column < cells.size(); column++) {
+                        String cell = cells.get(column);
+                        String padding = " ".repeat(widths[column] - cell.length());
+                        line.add(numeric.get(column) ? padding + cell : cell + padding);
+                    }
+                    text.append(line.toString().stripTrailing()).append('\n');
+                });
         return text.toString();
-    }
-
-    private void line(StringBuilder text, List<String> cells) {
-        var line = new StringBuilder();
-        for (int column = 0; column < cells.size(); column++) {
-            if (column > 0) {
-                line.append(GAP);
-            }
-            String cell = cells.get(column);
-            String padding = " ".repeat(width(column) - cell.length());
-            line.append(isNumeric(column) ? padding + cell : cell + padding);
-        }
-        text.append(line.toString().stripTrailing()).append('\n');
     }
 
     private int width(int column) {

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.output;
 
+import com.google.protobuf.ByteString;
+import dev.dunlin.controlplane.v1.LoadMetric;
+import dev.dunlin.controlplane.v1.Node;
 import dev.dunlin.controlplane.v1.NodeHealth;
 import dev.dunlin.controlplane.v1.NodeRole;
 import dev.dunlin.controlplane.v1.Severity;
 import dev.dunlin.controlplane.v1.SlotRange;
 import dev.dunlin.controlplane.v1.WorkflowState;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -54,6 +59,44 @@ public final class Words {
             case WORKFLOW_STATE_CANCELLED -> "CANCELLED";
             case WORKFLOW_STATE_UNSPECIFIED, UNRECOGNIZED -> "UNKNOWN";
         };
+    }
+
+    /// {@return `HOST:PORT`, as plans and workflows name a node}
+    public static String address(Node member) {
+        return (member.getHost().contains(":") ? "[" + member.getHost() + "]" : member.getHost())
+                + ":"
+                + member.getPort();
+    }
+
+    /// {@return the word for `--by`}
+    public static String metric(LoadMetric metric) {
+        return switch (metric) {
+            case LOAD_METRIC_MEMORY -> "memory";
+            case LOAD_METRIC_OPS -> "ops";
+            case LOAD_METRIC_CPU -> "cpu";
+            case LOAD_METRIC_UNSPECIFIED, UNRECOGNIZED -> "slots";
+        };
+    }
+
+    /// {@return a share such as `12.5%`}
+    public static String percent(double share) {
+        return String.format(Locale.ROOT, "%.1f%%", 100 * share);
+    }
+
+    /// {@return a time in UTC, to the second}
+    public static String time(long unixMs) {
+        return Instant.ofEpochMilli(unixMs).truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    /// {@return a key as text; bytes that are not UTF-8 are written as `\xNN`}
+    public static String key(ByteString key) {
+        if (key.isValidUtf8()) {
+            return key.toStringUtf8();
+        }
+        var text = new StringBuilder();
+        key.forEach(b ->
+                text.append(b < 0 ? String.format(Locale.ROOT, "\\x%02x", b) : (char) (byte) b));
+        return text.toString();
     }
 
     /// {@return `REBALANCE_SLOTS` as `rebalance slots`}

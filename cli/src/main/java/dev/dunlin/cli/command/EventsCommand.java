@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command;
+
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.Connection;
+import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.output.Document;
+import dev.dunlin.cli.output.Words;
+import dev.dunlin.controlplane.v1.Event;
+import dev.dunlin.controlplane.v1.EventServiceGrpc;
+import dev.dunlin.controlplane.v1.ListEventsRequest;
+import io.grpc.StatusRuntimeException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `clusterctl events`.
+@Command(
+        name = "events",
+        description = {
+            "Show failovers, changes of membership, and who ordered what.",
+            "The control plane records these, so this does not work with --seed."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  clusterctl events",
+            "  clusterctl events --kind failover --limit 10",
+            "  clusterctl events --watch -o json    one document a line"
+        })
+final class EventsCommand implements Callable<Integer> {
+    private final Session session;
+
+    @Option(
+            names = {"-w", "--watch"},
+            description = "Go on with each new event, until Ctrl-C.")
+    boolean watch;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            defaultValue = "50",
+            description =
+                    "How many of the latest events to show, up to 1000. Default: ${DEFAULT-VALUE}.")
+    int limit = 50;
+
+    @Option(
+            names = "--kind",
+            paramLabel = "KIND",
+            split = ",",
+            description =
+                    "Only these: failover, node-joined, node-left, node-down, node-up, node-restarted, slots-moved, workflow, order.")
+    List<String> kinds = new ArrayList<>();
+
+    @Mixin CommonOptions common = new CommonOptions();
+
+    EventsCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        if (common.seed != null) {
+            throw CliException.usage(
+                    "events are recorded by a running control plane, and --seed uses none",
+                    "clusterctl events --server HOST:PORT");
+        }
+        var request =
+                ListEventsRequest.newBuilder()
+                        .setLimit(limit)
+                        .addAllKinds(
+                                kinds.stream()
+                                        .map(kind ->
+                                                kind.toUpperCase(Locale.ROOT).replace('-', '_'))
+                                        .toList())
+                        .build();
+        try (Connection connection = session.connect(common)) {
+            if (watch) {
+                watch(connection, request);
+            } else {
+                List<Event> events = connection.call(c -> c.events().list(request)).getEventsList();
+                session.print(
+                        common.output,
+                        events.isEmpty()
+                                ? "no events\n"
+                                : events.stream()
+                                        .map(EventsCommand::line)
+                                        .collect(Collectors.joining()),
+                        Document.list(
+                                "EventList",
+                                events.stream().map(EventsCommand::document).toList()));
+            }
+        }
+        return ExitCode.OK.status();
+    }
+
+    private void watch(Connection connection, ListEventsRequest request) {
+        try {
+            var events = EventServiceGrpc.newBlockingStub(connection.channel()).watch(request);
+            while (!session.terminal().out().checkError() && events.hasNext()) {
+                Event event = events.next();
+                session.printNext(common.output, line(event), document(event));
+            }
+        } catch (StatusRuntimeException e) {
+            throw connection.refused(e);
+        }
+    }
+
+    private static String line(Event event) {
+        return String.format(
+                "%s  %-14s  %s\n",
+                Words.time(event.getTimeMs()),
+                event.getKind().toLowerCase(Locale.ROOT).replace('_', '-'),
+                Words.printable(event.getObject() + "  " + event.getText()));
+    }
+
+    private static Map<String, Object> document(Event event) {
+        var document = Document.of("Event");
+        document.put(
+                "metadata", Document.map("number", event.getNumber(), "timeMs", event.getTimeMs()));
+        document.put(
+                "status",
+                Document.map(
+                        "kind",
+                        event.getKind(),
+                        "object",
+                        event.getObject(),
+                        "text",
+                        event.getText(),
+                        "details",
+                        new TreeMap<>(event.getDetailsMap())));
+        return document;
+    }
+}

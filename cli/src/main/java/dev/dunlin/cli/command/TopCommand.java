@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command;
+
+import dev.dunlin.cli.Connection;
+import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.output.OutputFormat;
+import dev.dunlin.controlplane.v1.ClusterLoad;
+import dev.dunlin.controlplane.v1.GetLoadRequest;
+import dev.dunlin.controlplane.v1.LoadMetric;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `clusterctl top`.
+@Command(
+        name = "top",
+        description = {
+            "Show the busiest shards, slots and keys.",
+            "On a terminal it refreshes until Ctrl-C. Only primaries are measured."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  clusterctl top",
+            "  clusterctl top --by memory --keys 0   the largest slots",
+            "  clusterctl top --interval 10 -o json  one measurement, for a script"
+        })
+final class TopCommand implements Callable<Integer> {
+    private final Session session;
+
+    /// The order of the slots.
+    enum By {
+        ops,
+        cpu,
+        memory
+    }
+
+    @Option(
+            names = "--by",
+            paramLabel = "METRIC",
+            defaultValue = "ops",
+            description =
+                    "Order of the slots: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+    By by = By.ops;
+
+    @Option(
+            names = "--slots",
+            paramLabel = "N",
+            defaultValue = "5",
+            description = "How many slots to show. Default: ${DEFAULT-VALUE}.")
+    int slots = 5;
+
+    @Option(
+            names = "--keys",
+            paramLabel = "N",
+            defaultValue = "5",
+            description =
+                    "How many keys to show by CPU time and by bytes, up to 64. Finding them slows the nodes a little; 0 turns that off. Default: ${DEFAULT-VALUE}.")
+    int keys = 5;
+
+    @Option(
+            names = "--interval",
+            paramLabel = "SECONDS",
+            defaultValue = "2",
+            description = "Length of each measurement, up to 20. Default: ${DEFAULT-VALUE}.")
+    double intervalSeconds = 2;
+
+    @Option(names = "--once", description = "Measure once, even on a terminal.")
+    boolean once;
+
+    @Option(
+            names = {"-w", "--watch"},
+            description = "Repeat, even without a terminal. With -o json: one document a line.")
+    boolean watch;
+
+    @Mixin CommonOptions common = new CommonOptions();
+
+    TopCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        var request =
+                GetLoadRequest.newBuilder()
+                        .setWindowMs((int) (intervalSeconds * 1000))
+                        .setSlotsMax(slots)
+                        .setKeysMax(keys)
+                        .setOrder(
+                                switch (by) {
+                                    case ops -> LoadMetric.LOAD_METRIC_OPS;
+                                    case cpu -> LoadMetric.LOAD_METRIC_CPU;
+                                    case memory -> LoadMetric.LOAD_METRIC_MEMORY;
+                                })
+                        .build();
+        boolean repeats =
+                !once
+                        && (watch
+                                || (session.terminal().outIsTerminal()
+                                        && common.output == OutputFormat.TABLE));
+        try (Connection connection = session.connect(common)) {
+            do {
+                ClusterLoad load = connection.call(c -> c.load().get(request));
+                if (repeats) {
+                    session.printScreen(
+                            common.output, LoadView.render(load), LoadView.document(load));
+                } else {
+                    session.print(common.output, LoadView.render(load), LoadView.document(load));
+                }
+            } while (repeats && !session.terminal().out().checkError());
+        }
+        return ExitCode.OK.status();
+    }
+}
