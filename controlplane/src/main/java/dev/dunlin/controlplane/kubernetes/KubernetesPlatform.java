@@ -11,10 +11,15 @@ import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
+import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.RequestConfigBuilder;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,6 +29,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Reads the StatefulSets of one Helm release, restarts its pods, and deletes shards that are no
 /// longer wanted.
@@ -32,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: that of the reconciler.
 public final class KubernetesPlatform implements Platform {
+    private static final Logger LOG = LoggerFactory.getLogger(KubernetesPlatform.class);
     private static final String REVISION = "controller-revision-hash";
 
     /// The annotation by which the chart says, on each StatefulSet, who restarts its pods. With
@@ -45,6 +53,10 @@ public final class KubernetesPlatform implements Platform {
     /// ask the other nodes. Without it their packets are dropped, and each attempt runs into its
     /// timeout.
     private static final long REFUSING_NS = 10_000_000_000L;
+
+    private static final String MANAGER = "dunlin-control-plane";
+    private static final String NO_PODS =
+            "[{\"op\":\"replace\",\"path\":\"/spec/replicas\",\"value\":0}]";
 
     private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
@@ -69,7 +81,7 @@ public final class KubernetesPlatform implements Platform {
         this.clockNs = clockNs;
         this.namespace = namespace;
         this.names = new ShardNames(name);
-        this.volumes = new Volumes(client, namespace);
+        this.volumes = new Volumes(client, namespace, clockNs);
     }
 
     /// {@return the platform for the release called `name` in this pod's namespace, with this pod's
@@ -83,30 +95,46 @@ public final class KubernetesPlatform implements Platform {
     public Facts observe(Layout layout) throws IOException {
         var warnings = new ArrayList<String>();
         var sets = new ArrayList<StatefulSet>();
+        String unsettled = "";
         for (int shard = 0; shard < layout.shards().size(); shard++) {
-            StatefulSet set = statefulSet(shard);
-            if (set == null) {
-                warnings.add(
-                        "StatefulSet "
+            try {
+                StatefulSet set = statefulSet(shard);
+                if (set == null) {
+                    warnings.add(
+                            "StatefulSet "
+                                    + names.shard(shard)
+                                    + " is missing; helm upgrade brings it back");
+                } else {
+                    sets.add(set);
+                }
+            } catch (Forbidden _) {
+                // This must not stop the repair of the cluster, which needs no Kubernetes objects.
+                unsettled =
+                        "the control plane may not read StatefulSet "
                                 + names.shard(shard)
-                                + " is missing; helm upgrade brings it back");
-            } else {
-                sets.add(set);
+                                + "; if the Role or RoleBinding of that name is missing, helm upgrade brings it back";
+                warnings.add(unsettled);
             }
         }
         var outdated = new HashSet<HostPort>();
-        String unsettled = "";
         for (StatefulSet set : sets) {
             volumes.grow(set).ifPresent(warnings::add);
         }
         boolean rolling = sets.stream().anyMatch(set -> isOrdered(set) && !isUpToDate(set));
         for (HostPort place : rolling ? layout.places() : List.<HostPort>of()) {
             String name = ShardNames.pod(place);
-            Pod pod = get(() -> client.pods().inNamespace(namespace).withName(name));
-            if (pod == null || pod.getMetadata().getDeletionTimestamp() != null) {
-                unsettled = name + " is being restarted";
-            } else if (isOld(pod, sets)) {
-                outdated.add(place);
+            try {
+                Pod pod = get(() -> client.pods().inNamespace(namespace).withName(name));
+                if (pod == null || pod.getMetadata().getDeletionTimestamp() != null) {
+                    unsettled = name + " is being restarted";
+                } else if (isOld(pod, sets)) {
+                    outdated.add(place);
+                }
+            } catch (Forbidden _) {
+                unsettled =
+                        "the control plane may not read pod "
+                                + name
+                                + "; helm upgrade restores its Role";
             }
         }
         for (StatefulSet set : sets) {
@@ -169,7 +197,7 @@ public final class KubernetesPlatform implements Platform {
     /// are removed from the end}
     private Optional<Surplus> surplus(Layout layout) throws IOException {
         int last = -1;
-        for (int shard = layout.shards().size(); statefulSet(shard) != null; shard++) {
+        for (int shard = layout.shards().size(); isLeftOver(shard); shard++) {
             last = shard;
         }
         return last < 0
@@ -177,9 +205,66 @@ public final class KubernetesPlatform implements Platform {
                 : Optional.of(new Surplus(last, names.hosts(last, layout)));
     }
 
+    private boolean isLeftOver(int shard) throws IOException {
+        try {
+            return statefulSet(shard) != null;
+        } catch (Forbidden _) {
+            // Only shards that exist have a Role, so this is the usual answer for one that does
+            // not.
+            return false;
+        }
+    }
+
+    /// Evicts a pod that is ready, so that its shard's disruption budget applies. Any other pod is
+    /// deleted: the budget does not count it, but would refuse its eviction for as long as no pod of
+    /// the shard can start.
     @Override
     public void restart(HostPort place) throws IOException {
-        call(() -> client.pods().inNamespace(namespace).withName(ShardNames.pod(place)).delete());
+        String name = ShardNames.pod(place);
+        Pod pod = get(() -> client.pods().inNamespace(namespace).withName(name));
+        if (pod == null) {
+            return;
+        }
+        if (!Readiness.isPodReady(pod) || !evict(name)) {
+            call(() -> client.pods().inNamespace(namespace).withName(name).delete());
+        }
+    }
+
+    /// {@return false if the Role does not allow evictions, as that of an older chart}
+    private boolean evict(String pod) throws IOException {
+        // The client would retry a refused eviction, when the reasons to choose this pod may no
+        // longer hold.
+        var once =
+                new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
+                        .withRequestRetryBackoffLimit(0)
+                        .build();
+        var eviction =
+                new EvictionBuilder()
+                        .withNewMetadata()
+                        .withName(pod)
+                        .withNamespace(namespace)
+                        .endMetadata()
+                        .build();
+        try {
+            if (client.newClient(once)
+                    .adapt(KubernetesClient.class)
+                    .pods()
+                    .inNamespace(namespace)
+                    .withName(pod)
+                    .evict(eviction)) {
+                return true;
+            }
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != FORBIDDEN) {
+                throw failure(e);
+            }
+            LOG.warn(
+                    "eviction is forbidden, deleting the pod regardless of its disruption budget; upgrade the chart pod={} failure={}",
+                    pod,
+                    e.getMessage());
+            return false;
+        }
+        throw new NotNow("the disruption budget does not allow a restart of " + pod + " yet");
     }
 
     /// Ends the pods first, and deletes the rest only some time later. Until then the shard still
@@ -190,21 +275,49 @@ public final class KubernetesPlatform implements Platform {
         if (set == null) {
             return;
         }
-        String shard = names.shard(surplus.shard());
         if (set.getSpec().getReplicas() > 0) {
             emptySinceNs = null;
-            call(() ->
-                    client.apps()
-                            .statefulSets()
-                            .inNamespace(namespace)
-                            .withName(shard)
-                            .edit(found -> {
-                                found.getSpec().setReplicas(0);
-                                return found;
-                            }));
+            disownFields(patch(set, NO_PODS));
         } else if (orZero(set.getStatus().getReplicas()) == 0 && haveRefusedLongEnough()) {
             emptySinceNs = null;
             delete(set, surplus.shard());
+        } else {
+            disownFields(set);
+        }
+    }
+
+    /// Kubernetes records who changed a field. Helm 4 refuses to overwrite the field of another
+    /// manager, so with that record it could not take the shard back.
+    private void disownFields(StatefulSet set) throws IOException {
+        var managers = set.getMetadata().getManagedFields();
+        for (int i = 0; i < managers.size(); i++) {
+            if (MANAGER.equals(managers.get(i).getManager())) {
+                patch(
+                        set,
+                        """
+                        [{"op":"test","path":"/metadata/managedFields/%1$d/manager","value":"%2$s"},
+                         {"op":"remove","path":"/metadata/managedFields/%1$d"}]\
+                        """
+                                .formatted(i, MANAGER));
+                return;
+            }
+        }
+    }
+
+    private StatefulSet patch(StatefulSet set, String jsonPatch) throws IOException {
+        var context =
+                new PatchContext.Builder()
+                        .withPatchType(PatchType.JSON)
+                        .withFieldManager(MANAGER)
+                        .build();
+        try {
+            return client.apps()
+                    .statefulSets()
+                    .inNamespace(namespace)
+                    .withName(set.getMetadata().getName())
+                    .patch(context, jsonPatch);
+        } catch (KubernetesClientException e) {
+            throw failure(e);
         }
     }
 
@@ -284,7 +397,7 @@ public final class KubernetesPlatform implements Platform {
                                         .withLastTimestamp(now)
                                         .withCount(1)
                                         .withNewSource()
-                                        .withComponent("dunlin-control-plane")
+                                        .withComponent(MANAGER)
                                         .endSource()
                                         .withNewInvolvedObject()
                                         .withApiVersion("apps/v1")
@@ -297,12 +410,12 @@ public final class KubernetesPlatform implements Platform {
                         .create());
     }
 
-    /// {@return the object, null when there is none or this release may not see it}
+    /// {@return the object, null when there is none}
     private static <T> @Nullable T get(Supplier<? extends Resource<T>> object) throws IOException {
         try {
             return object.get().get();
         } catch (KubernetesClientException e) {
-            if (e.getCode() == FORBIDDEN || e.getCode() == NOT_FOUND) {
+            if (e.getCode() == NOT_FOUND) {
                 return null;
             }
             throw failure(e);
@@ -318,7 +431,15 @@ public final class KubernetesPlatform implements Platform {
     }
 
     private static IOException failure(KubernetesClientException e) {
-        return new IOException("Kubernetes: " + e.getMessage(), e);
+        String text = "Kubernetes: " + e.getMessage();
+        return e.getCode() == FORBIDDEN ? new Forbidden(text, e) : new IOException(text, e);
+    }
+
+    /// No Role allows the request. This does not say whether the object exists.
+    private static final class Forbidden extends IOException {
+        Forbidden(String text, Throwable cause) {
+            super(text, cause);
+        }
     }
 
     @Override

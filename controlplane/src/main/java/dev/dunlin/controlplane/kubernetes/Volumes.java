@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /// Grows the volumes of pods to the size that the chart asks for. Kubernetes does not do that
 /// itself: the volume claim template of a StatefulSet applies only to new pods, and cannot be
@@ -18,52 +19,67 @@ import java.util.Optional;
 final class Volumes {
     private static final String SIZE = "dunlin.io/volume-size";
 
+    /// A claim can be replaced at any time, and the new one has the size of the template.
+    private static final long CHECK_EVERY_NS = 15_000_000_000L;
+
+    /// @param problem empty if there was none
+    private record Check(String size, long atNs, String problem) {}
+
     private final KubernetesClient client;
     private final String namespace;
+    private final LongSupplier clockNs;
 
-    /// For each StatefulSet the size and number of volumes that were last dealt with, so that its
-    /// claims are checked only once for each change.
-    private final Map<String, String> grown = new HashMap<>();
+    /// The last check of each StatefulSet.
+    private final Map<String, Check> checks = new HashMap<>();
 
-    Volumes(KubernetesClient client, String namespace) {
+    Volumes(KubernetesClient client, String namespace, LongSupplier clockNs) {
         this.client = client;
         this.namespace = namespace;
+        this.clockNs = clockNs;
     }
 
-    /// {@return why the volumes cannot grow, reported once for each size; empty when nothing is
-    /// wrong}
+    /// {@return why a volume cannot grow; empty when nothing is wrong, or when the last check found
+    /// the same}
     Optional<String> grow(StatefulSet set) {
         String name = set.getMetadata().getName();
-        String wanted = KubernetesPlatform.annotation(set, SIZE);
-        String key = wanted + " x " + set.getSpec().getReplicas();
-        if (wanted == null || key.equals(grown.get(name))) {
+        String size = KubernetesPlatform.annotation(set, SIZE);
+        Check last = checks.get(name);
+        long nowNs = clockNs.getAsLong();
+        if (size == null
+                || (last != null
+                        && last.size().equals(size)
+                        && nowNs - last.atNs() < CHECK_EVERY_NS)) {
             return Optional.empty();
         }
-        Quantity size = new Quantity(wanted);
-        try {
-            for (int pod = 0; pod < set.getSpec().getReplicas(); pod++) {
-                var claim =
-                        client.persistentVolumeClaims()
-                                .inNamespace(namespace)
-                                .withName("data-" + name + "-" + pod);
-                PersistentVolumeClaim found = claim.get();
-                if (found == null) {
-                    // The pod is new and its claim not there yet: check again next time.
-                    return Optional.empty();
-                }
-                if (isSmaller(found, size)) {
-                    claim.edit(edited -> {
-                        edited.getSpec().getResources().getRequests().put("storage", size);
-                        return edited;
-                    });
-                }
+        String problem = "";
+        for (int pod = 0; pod < set.getSpec().getReplicas(); pod++) {
+            String claim = "data-" + name + "-" + pod;
+            try {
+                grow(claim, new Quantity(size));
+            } catch (KubernetesClientException e) {
+                problem = "the volume " + claim + " cannot grow to " + size + ": " + e.getMessage();
             }
-            grown.put(name, key);
-            return Optional.empty();
-        } catch (KubernetesClientException e) {
-            grown.put(name, key);
-            return Optional.of("the volumes of " + name + " cannot grow: " + e.getMessage());
         }
+        checks.put(name, new Check(size, nowNs, problem));
+        return problem.isEmpty() || (last != null && last.problem().equals(problem))
+                ? Optional.empty()
+                : Optional.of(problem);
+    }
+
+    private void grow(String name, Quantity size) {
+        var claim = client.persistentVolumeClaims().inNamespace(namespace).withName(name);
+        PersistentVolumeClaim found = claim.get();
+        if (found != null && !isPending(found) && isSmaller(found, size)) {
+            claim.edit(edited -> {
+                edited.getSpec().getResources().getRequests().put("storage", size);
+                return edited;
+            });
+        }
+    }
+
+    /// Kubernetes refuses to grow a claim that has no volume yet.
+    private static boolean isPending(PersistentVolumeClaim claim) {
+        return claim.getStatus() != null && "Pending".equals(claim.getStatus().getPhase());
     }
 
     private static boolean isSmaller(PersistentVolumeClaim claim, Quantity size) {

@@ -71,9 +71,19 @@ public interface Platform extends AutoCloseable {
     /// @param reason one word in camel case, for filters
     record Notice(boolean warning, String reason, String text) {}
 
+    /// The platform does not allow a change at the moment, but will without anybody's help.
+    final class NotNow extends IOException {
+        /// Takes the reason, as people should read it.
+        public NotNow(String why) {
+            super(why);
+        }
+    }
+
     Facts observe(Layout layout) throws IOException;
 
     /// Ends the process at this place; the platform starts it again with the current settings.
+    ///
+    /// @throws NotNow while another process of the shard is being disrupted
     void restart(HostPort place) throws IOException;
 
     /// Ends the processes of a shard for good. The platform's own rules decide whether its data is

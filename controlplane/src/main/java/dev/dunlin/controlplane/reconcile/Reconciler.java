@@ -148,6 +148,9 @@ public final class Reconciler implements AutoCloseable {
         } catch (NodeException e) {
             report(false, "Waiting", "a request to a node failed: " + e.text());
             return PAUSE_IDLE;
+        } catch (Platform.NotNow e) {
+            report(false, "Waiting", String.valueOf(e.getMessage()));
+            return PAUSE_IDLE;
         } catch (IOException e) {
             report(true, "PlatformFailed", String.valueOf(e.getMessage()));
             return backOff();
@@ -246,8 +249,8 @@ public final class Reconciler implements AutoCloseable {
                 client.resetHard(reset.place());
             }
             case Decision.Restart restart -> {
-                report(false, "Restarting", decision.text());
                 platform.restart(restart.place());
+                report(false, "Restarting", decision.text());
             }
             case Decision.DropShard drop -> {
                 report(false, "ScalingIn", decision.text());

@@ -18,6 +18,10 @@ final class FakeApiServer implements AutoCloseable {
     final Map<String, String> objects = new ConcurrentHashMap<>();
     final List<String> changes = new CopyOnWriteArrayList<>();
     final List<String> bodies = new CopyOnWriteArrayList<>();
+
+    /// The status with which requests such as `GET /path` are refused.
+    final Map<String, Integer> refused = new ConcurrentHashMap<>();
+
     private final HttpServer server;
 
     FakeApiServer() throws IOException {
@@ -39,9 +43,11 @@ final class FakeApiServer implements AutoCloseable {
             changes.add(method + " " + path);
             bodies.add(body);
         }
-        int code = object == null && !method.equals("POST") ? 404 : 200;
+        int code =
+                refused.getOrDefault(
+                        method + " " + path, object == null && !method.equals("POST") ? 404 : 200);
         String nothing = "{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"code\":" + code + "}";
-        String reply = method.equals("POST") ? body : object == null ? nothing : object;
+        String reply = code != 200 ? nothing : object == null ? body : object;
         if (method.equals("DELETE")) {
             objects.remove(path);
         }

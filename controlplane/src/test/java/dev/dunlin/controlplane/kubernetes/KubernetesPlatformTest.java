@@ -2,8 +2,10 @@
 package dev.dunlin.controlplane.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.controlplane.reconcile.Layout;
+import dev.dunlin.controlplane.reconcile.Platform;
 import dev.dunlin.controlplane.reconcile.Platform.Facts;
 import dev.dunlin.controlplane.reconcile.Platform.Notice;
 import dev.dunlin.controlplane.topology.HostPort;
@@ -99,14 +101,70 @@ class KubernetesPlatformTest {
         assertThat(api.bodies.getFirst()).contains("2Gi");
     }
 
+    @Test
+    void givenGrownVolumes_whenOneIsReplaced_thenItGrowsOnceItIsBound() throws IOException {
+        claim("data-orders-shard-0-0", "2Gi");
+        claim("data-orders-shard-0-1", "2Gi");
+        platform.observe(layout());
+
+        claim("data-orders-shard-0-1", "1Gi", "Pending");
+        assertThat(observeLater().warnings()).isEmpty();
+        assertThat(api.changes).isEmpty();
+
+        claim("data-orders-shard-0-1", "1Gi");
+        observeLater();
+        assertThat(api.changes)
+                .containsExactly("PATCH " + CORE + "persistentvolumeclaims/data-orders-shard-0-1");
+    }
+
+    @Test
+    void givenAVolumeThatCannotGrow_whenObservedTwice_thenItIsRetriedButReportedOnce()
+            throws IOException {
+        String patch = "PATCH " + CORE + "persistentvolumeclaims/data-orders-shard-0-0";
+        claim("data-orders-shard-0-0", "1Gi");
+        api.refused.put(patch, 403);
+
+        assertThat(observeLater().warnings()).singleElement().asString().contains("cannot grow");
+        assertThat(observeLater().warnings()).isEmpty();
+        assertThat(api.changes).containsExactly(patch, patch);
+    }
+
+    private Facts observeLater() throws IOException {
+        nowNs += 15_000_000_000L;
+        return platform.observe(layout());
+    }
+
     private void claim(String name, String size) {
+        claim(name, size, "Bound");
+    }
+
+    private void claim(String name, String size, String phase) {
         object(
                 CORE + "persistentvolumeclaims/" + name,
                 "v1",
                 "PersistentVolumeClaim",
                 name,
                 "",
-                ",\"spec\":{\"resources\":{\"requests\":{\"storage\":\"" + size + "\"}}}");
+                """
+                ,"spec":{"resources":{"requests":{"storage":"%s"}}},"status":{"phase":"%s"}
+                """
+                        .formatted(size, phase));
+    }
+
+    @Test
+    void givenNoRoleForAWantedAndAnUnwantedShard_whenObserved_thenOnlyTheFirstIsReported()
+            throws IOException {
+        api.refused.put("GET " + SETS + "orders-shard-1", 403);
+        api.refused.put("GET " + SETS + "orders-shard-3", 403);
+
+        Facts facts = platform.observe(layout());
+
+        assertThat(facts.warnings())
+                .singleElement()
+                .asString()
+                .contains("may not read StatefulSet orders-shard-1", "Role");
+        assertThat(facts.unsettled()).isNotEmpty();
+        assertThat(facts.surplus()).isEmpty();
     }
 
     @Test
@@ -185,10 +243,70 @@ class KubernetesPlatformTest {
     }
 
     @Test
-    void givenAPlace_whenRestarted_thenItsPodIsDeleted() throws IOException {
+    void givenAShardWhosePodsWereEnded_whenDropped_thenHelmMayTakeItsReplicasBack()
+            throws IOException {
+        set(3, "new", 0, 2, 0);
+        api.objects.computeIfPresent(
+                SETS + "orders-shard-3",
+                (_, json) ->
+                        json.replace(
+                                "\"generation\"",
+                                """
+                                "managedFields":[{"manager":"helm"},{"manager":"dunlin-control-plane"}],"generation"
+                                """));
+
+        drop();
+
+        assertThat(api.bodies)
+                .singleElement()
+                .asString()
+                .contains("\"remove\",\"path\":\"/metadata/managedFields/1\"");
+    }
+
+    @Test
+    void givenAPodThatIsNotReady_whenRestarted_thenItIsDeleted() throws IOException {
         platform.restart(place(2, 1));
 
         assertThat(api.changes).containsExactly("DELETE " + CORE + "pods/orders-shard-2-1");
+    }
+
+    @Test
+    void givenAReadyPod_whenRestarted_thenItIsEvictedOnceItsBudgetAllowsThat() throws IOException {
+        String eviction = "POST " + readyPod() + "/eviction";
+        api.refused.put(eviction, 429);
+        assertThatThrownBy(() -> platform.restart(place(2, 1)))
+                .isInstanceOf(Platform.NotNow.class)
+                .hasMessageContaining("disruption budget");
+
+        api.refused.clear();
+        platform.restart(place(2, 1));
+
+        assertThat(api.changes).containsExactly(eviction, eviction);
+    }
+
+    @Test
+    void givenTheRoleOfAnOlderChart_whenAReadyPodIsRestarted_thenItIsDeleted() throws IOException {
+        String pod = readyPod();
+        api.refused.put("POST " + pod + "/eviction", 403);
+
+        platform.restart(place(2, 1));
+
+        assertThat(api.changes).endsWith("DELETE " + pod);
+    }
+
+    /// {@return its path}
+    private String readyPod() {
+        String path = CORE + "pods/orders-shard-2-1";
+        object(
+                path,
+                "v1",
+                "Pod",
+                "orders-shard-2-1",
+                "",
+                """
+                ,"status":{"conditions":[{"type":"Ready","status":"True"}]}
+                """);
+        return path;
     }
 
     @Test
