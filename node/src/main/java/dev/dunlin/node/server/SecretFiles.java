@@ -48,9 +48,18 @@ final class SecretFiles {
     /// @throws IOException when the users or a password cannot be read; the node must not start without them
     void start(UserSources users) throws IOException {
         List<SecretFile> files = new ArrayList<>();
-        open(AccessDirectives.REQUIRE_PASS_FILE, text -> users.filePasswords(passwords(text)))
+        open(
+                        AccessDirectives.REQUIRE_PASS_FILE,
+                        text ->
+                                users.filePasswords(
+                                        passwords(AccessDirectives.REQUIRE_PASS_FILE, text)))
                 .ifPresent(files::add);
-        open(AccessDirectives.MASTER_AUTH_FILE, text -> masterAuth(passwords(text).getFirst()))
+        open(
+                        AccessDirectives.MASTER_AUTH_FILE,
+                        text ->
+                                masterAuth(
+                                        passwords(AccessDirectives.MASTER_AUTH_FILE, text)
+                                                .getFirst()))
                 .ifPresent(files::add);
         open(AccessDirectives.ACL_FILE, users::load)
                 .filter(_ -> settings.get(AccessDirectives.ACL_FILE_AUTO_RELOAD))
@@ -75,11 +84,17 @@ final class SecretFiles {
         }
     }
 
-    private static List<String> passwords(String text) throws IOException {
+    private static List<String> passwords(Setting<String> directive, String text)
+            throws IOException {
         List<String> lines =
                 text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
         if (lines.isEmpty()) {
             throw new IOException("the file has no password in it");
+        }
+        if (lines.stream().anyMatch(line -> line.startsWith("#"))) {
+            LOG.warn(
+                    "a line of {} begins with #, and is a password like any other line; remove it if it is meant as a comment",
+                    directive.name());
         }
         return lines;
     }

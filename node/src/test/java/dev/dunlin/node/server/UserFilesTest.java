@@ -123,6 +123,28 @@ class UserFilesTest {
     }
 
     @Test
+    void givenAPasswordLineLikeAComment_whenTheNodeStarts_thenItWarnsAndAcceptsIt()
+            throws Exception {
+        write("password", "# rotated in March\nsecret\n");
+        try (var node =
+                new ServerProcess(
+                        ServerProcess.Kind.DUNLIN,
+                        dir,
+                        15_000,
+                        Programs.words(
+                                "--cluster-enabled no",
+                                "--requirepass-file",
+                                dir.resolve("password")))) {
+            TestNodes.await("it is ready", 60, () -> node.log().contains("ready port"));
+
+            assertThat(node.log())
+                    .contains("requirepass-file begins with #")
+                    .doesNotContain("March");
+            assertThat(as(node.port(), "default", "# rotated in March", "PING")).isEqualTo("+PONG");
+        }
+    }
+
+    @Test
     void givenUsersThatChanged_whenTheConfigurationIsRewritten_thenTheyAreThereAfterARestart()
             throws Exception {
         String before;
