@@ -34,6 +34,8 @@ public final class RdbReader implements AutoCloseable {
     static final int VERSION_VALKEY = 80;
 
     static final String MAGIC_VALKEY = "VALKEY0" + VERSION_VALKEY;
+    private static final String FOR_NEWER_VERSION =
+            "use a newer Dunlin, or copy the keys with a tool that sends ordinary commands";
 
     /// Size of the name and version that a file begins with.
     public static final int MAGIC_BYTES = 9;
@@ -207,11 +209,12 @@ public final class RdbReader implements AutoCloseable {
             return VERSION_VALKEY;
         }
         if (magic.startsWith("VALKEY")) {
-            throw input.corrupt(
-                    "RDB version "
-                            + magic.substring("VALKEY".length()).replaceAll("[^0-9]", "?")
-                            + " of Valkey cannot be read, only "
-                            + VERSION_VALKEY);
+            String version = magic.substring("VALKEY".length()).replaceAll("[^0-9]", "?");
+            String reason =
+                    "RDB version " + version + " of Valkey cannot be read, only " + VERSION_VALKEY;
+            throw !version.contains("?") && Integer.parseInt(version) > VERSION_VALKEY
+                    ? new RdbFormatException(input.offset(), reason, FOR_NEWER_VERSION)
+                    : input.corrupt(reason);
         }
         if (!magic.startsWith("REDIS")) {
             throw input.corrupt("not an RDB file: it does not start with REDIS");
@@ -228,7 +231,7 @@ public final class RdbReader implements AutoCloseable {
                             + " cannot be read, only 1 to "
                             + VERSION_MAX
                             + " (Redis 8.8)",
-                    "use a newer Dunlin, or copy the keys with a tool that sends ordinary commands");
+                    FOR_NEWER_VERSION);
         }
         if (number < 1) {
             throw input.corrupt(

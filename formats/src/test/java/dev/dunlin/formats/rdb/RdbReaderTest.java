@@ -62,6 +62,8 @@ class RdbReaderTest {
         "REDIS-001, RDB version ?001 cannot be read",
         "REDIS00x1, RDB version 00?1 cannot be read",
         "VALKEY081, RDB version 081 of Valkey cannot be read",
+        "VALKEY081, use a newer Dunlin",
+        "REDIS0015, use a newer Dunlin",
         "*2..$4..x, it does not start with REDIS",
         "REDIS, 9 bytes announced",
     })
