@@ -11,8 +11,10 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /// The backups in a store. Each is a directory that is named after its time in UTC; everything else
@@ -49,6 +51,15 @@ public final class Catalog {
                 .stream()
                 .filter(StoredBackup::exists)
                 .toList();
+    }
+
+    /// {@return all backups with their states, the oldest first}
+    public Map<StoredBackup, StoredBackup.State> states() throws IOException {
+        store.requireExisting();
+        Map<StoredBackup, StoredBackup.State> states = new LinkedHashMap<>();
+        Parallel.map(all(), LISTINGS_AT_ONCE, backup -> Map.entry(backup, backup.state()))
+                .forEach(each -> states.put(each.getKey(), each.getValue()));
+        return states;
     }
 
     /// {@return the backup that the store's path names, or else the newest below that path} An
@@ -100,7 +111,7 @@ public final class Catalog {
             if (!retention.keeps(backup.isComplete(), newer, age)) {
                 backup.delete();
                 deleted.add(backup.name());
-            } else if (backup.hasData()) {
+            } else if (backup.hasData() && backup.state() == StoredBackup.State.COMPLETE) {
                 newer++;
             }
         }

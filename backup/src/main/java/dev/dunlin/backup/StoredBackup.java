@@ -41,6 +41,13 @@ public final class StoredBackup {
     private static final int TEXT_BYTES_MAX = 8 << 20;
     private static final int FILES_AT_ONCE = 8;
 
+    /// What the names of the files and the manifest say. Only [#verify] reads the data.
+    public enum State {
+        COMPLETE,
+        INCOMPLETE,
+        DAMAGED
+    }
+
     private final Store store;
     private final String folder;
     private final Map<String, Long> files;
@@ -70,6 +77,24 @@ public final class StoredBackup {
     /// {@return whether it was written to its end} Only [#verify] tells whether it is still intact.
     public boolean isComplete() {
         return files.containsKey(SUMS);
+    }
+
+    /// Reads the manifest, to find files that are missing.
+    public State state() throws IOException {
+        if (!isComplete()) {
+            return State.INCOMPLETE;
+        }
+        try {
+            shardInputs();
+            return State.COMPLETE;
+        } catch (BackupException e) {
+            return switch (e.kind()) {
+                case DAMAGED -> State.DAMAGED;
+                // An archived manifest cannot be read, which says nothing against the backup.
+                case PRECONDITION -> State.COMPLETE;
+                default -> throw e;
+            };
+        }
     }
 
     /// {@return whether it is complete and has keys. A scheduled backup that runs after a disaster
@@ -209,7 +234,16 @@ public final class StoredBackup {
                 try {
                     reader.run(in);
                 } catch (RdbFormatException e) {
-                    throw damaged(file, "cannot be read " + e.getMessage());
+                    String nextStep = e.nextStep();
+                    if (nextStep == null) {
+                        throw damaged(file, "cannot be read " + e.getMessage());
+                    }
+                    // Damage can look like a newer format.
+                    finish(in, sum);
+                    throw new BackupException(
+                            BackupException.Kind.PRECONDITION,
+                            "cannot restore " + name() + ": " + e.reason(),
+                            nextStep);
                 } catch (BackupException e) {
                     // Damage can look like a database or a type that the target lacks.
                     if (e.kind() == BackupException.Kind.PRECONDITION) {

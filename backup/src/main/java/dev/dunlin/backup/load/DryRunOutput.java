@@ -14,6 +14,7 @@ final class DryRunOutput implements Output {
     private final SlotSet.Builder slots = SlotSet.builder();
 
     private final List<Footprint> footprints;
+    private final LoadedLibraries libraries = new LoadedLibraries();
 
     DryRunOutput(Target target) {
         this.target = target;
@@ -28,6 +29,10 @@ final class DryRunOutput implements Output {
     /// {@return the slots that would have been written to}
     SlotSet slots() {
         return slots.build();
+    }
+
+    LoadedLibraries libraries() {
+        return libraries;
     }
 
     @Override
@@ -47,6 +52,10 @@ final class DryRunOutput implements Output {
     @Override
     public void sendToAll(int database, List<byte[]> command) throws IOException {
         target.requireDatabase(database);
-        target.requireCommand(CommandText.name(command));
+        String name = CommandText.name(command);
+        target.requireCommand(name);
+        if (name.equals("FUNCTION")) {
+            libraries.record(command);
+        }
     }
 }

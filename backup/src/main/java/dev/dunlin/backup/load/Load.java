@@ -129,6 +129,8 @@ public final class Load {
                 }
             }
         }
+        LoadedLibraries.conflicts(inputs, dryRuns.stream().map(DryRunOutput::libraries).toList())
+                .forEach(progress::note);
         new MemoryCheck(target, options, progress).run(dryRuns);
         return trial;
     }

@@ -62,6 +62,16 @@ public final class DirectoryStore implements Store {
     }
 
     @Override
+    public void requireExisting() throws BackupException {
+        if (Files.notExists(root)) {
+            throw new BackupException(
+                    BackupException.Kind.NOT_FOUND,
+                    "there is no directory " + root,
+                    "check the place; the first backup creates it");
+        }
+    }
+
+    @Override
     public InputStream read(String path) throws IOException {
         return Files.newInputStream(root.resolve(path));
     }

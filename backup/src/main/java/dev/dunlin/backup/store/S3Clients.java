@@ -10,23 +10,25 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/// Sets up the S3 library from the usual `AWS_` variables. Credentials, region and mode are always
-/// given to it, so it reads no profile and asks no metadata service.
+/// Sets up the S3 library from the usual `AWS_` variables. Region and mode are always given to it.
+/// It reads profiles and asks other services only for credentials, and only if the variables have
+/// no keys.
 final class S3Clients {
     /// With the pauses between them, these take about 25 s: less than a node waits for a replica
     /// that does not read.
@@ -36,9 +38,14 @@ final class S3Clients {
 
     private S3Clients() {}
 
-    /// @param endpoint null for that of the variables, or else Amazon's
-    static S3Client create(@Nullable String endpoint, Map<String, String> variables)
-            throws IOException {
+    static S3Client create(S3Options options, Map<String, String> variables) throws IOException {
+        options.validate();
+        String url =
+                options.endpoint() != null
+                        ? options.endpoint()
+                        : first(variables, "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL").orElse(null);
+        boolean pathStyle =
+                options.addressing() == null ? url != null : options.addressing().equals("path");
         var http =
                 Apache5HttpClient.builder()
                         .maxConnections(CONNECTIONS_MAX)
@@ -62,8 +69,6 @@ final class S3Clients {
                         .build();
         var builder =
                 S3Client.builder()
-                        .credentialsProvider(
-                                StaticCredentialsProvider.create(credentials(variables)))
                         .region(
                                 Region.of(
                                         first(variables, "AWS_REGION", "AWS_DEFAULT_REGION")
@@ -74,15 +79,12 @@ final class S3Clients {
                         // Content-MD5.
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                        .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
+                        .serviceConfiguration(s3 ->
+                                s3.chunkedEncodingEnabled(false).pathStyleAccessEnabled(pathStyle))
                         .overrideConfiguration(all ->
                                 all.defaultProfileFile(ProfileFile.aggregator().build())
                                         .retryStrategy(retries)
                                         .apiCallTimeout(Duration.ofMinutes(10)));
-        String url =
-                endpoint != null
-                        ? endpoint
-                        : first(variables, "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL").orElse(null);
         if (url != null) {
             if (!url.matches(
                     "https?://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:]+])(:\\d{1,5})?(/[\\w./-]*)?")) {
@@ -91,25 +93,48 @@ final class S3Clients {
                         "the endpoint of the store is not a URL",
                         "write it like --s3-endpoint https://HOST:PORT");
             }
-            builder.endpointOverride(URI.create(url)).forcePathStyle(true);
+            builder.endpointOverride(URI.create(url));
         }
-        return builder.build();
+        return builder.credentialsProvider(credentials(variables)).build();
     }
 
-    private static AwsCredentials credentials(Map<String, String> variables)
+    private static AwsCredentialsProvider credentials(Map<String, String> variables)
             throws BackupException {
         Optional<String> id = first(variables, "AWS_ACCESS_KEY_ID");
         Optional<String> secret = first(variables, "AWS_SECRET_ACCESS_KEY");
         Optional<String> token = first(variables, "AWS_SESSION_TOKEN");
+        if (id.isEmpty() && secret.isEmpty()) {
+            return standardChain();
+        }
         if (id.isEmpty() || secret.isEmpty()) {
             throw new BackupException(
                     BackupException.Kind.USAGE,
-                    "there are no credentials for the store",
-                    "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+                    "the credentials for the store are incomplete",
+                    "set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
         }
-        return token.isEmpty()
-                ? AwsBasicCredentials.create(id.get(), secret.get())
-                : AwsSessionCredentials.create(id.get(), secret.get(), token.get());
+        return StaticCredentialsProvider.create(
+                token.isEmpty()
+                        ? AwsBasicCredentials.create(id.get(), secret.get())
+                        : AwsSessionCredentials.create(id.get(), secret.get(), token.get()));
+    }
+
+    /// {@return the SDK's chain: web identity, profile, container, instance role} It renews
+    /// temporary credentials during a long backup.
+    private static AwsCredentialsProvider standardChain() throws BackupException {
+        var chain = DefaultCredentialsProvider.builder().build();
+        try {
+            // Otherwise the first request would fail as if the store could not be reached.
+            chain.resolveCredentials();
+            return chain;
+        } catch (SdkException e) {
+            chain.close();
+            // The message first describes the chain, and then gives the failure of each source.
+            String failures = String.valueOf(e.getMessage()).replaceFirst("(?s)^.*?\\) : ", "");
+            throw new BackupException(
+                    BackupException.Kind.USAGE,
+                    "there are no credentials for the store: " + failures,
+                    "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY or AWS_PROFILE, or give the pod or machine an IAM role");
+        }
     }
 
     private static Optional<String> first(Map<String, String> variables, String... names) {

@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -26,14 +25,13 @@ public final class S3Store implements Store {
     private final String bucket;
     private final String prefix;
     private final Path scratch;
+    private final S3Options options;
     private final S3Client client;
 
     /// @param url `s3://BUCKET/PREFIX`
-    /// @param endpoint null for the endpoint in the environment, or else Amazon S3
     /// @param variables the environment, for credentials and region
     /// @param scratch the directory for temporary files
-    public S3Store(
-            String url, @Nullable String endpoint, Map<String, String> variables, Path scratch)
+    public S3Store(String url, S3Options options, Map<String, String> variables, Path scratch)
             throws IOException {
         Matcher parts = URL.matcher(url);
         if (!parts.matches()) {
@@ -46,7 +44,8 @@ public final class S3Store implements Store {
         this.prefix =
                 parts.group(2) == null || parts.group(2).isEmpty() ? "" : parts.group(2) + "/";
         this.scratch = scratch;
-        this.client = S3Clients.create(endpoint, variables);
+        this.options = options;
+        this.client = S3Clients.create(options, variables);
     }
 
     String bucket() {
@@ -95,22 +94,13 @@ public final class S3Store implements Store {
 
     @Override
     public Upload write(String path) throws IOException {
-        return new S3Upload(this, path, new ScratchFile(scratch));
+        return new S3Upload(this, options, path, new ScratchFile(scratch));
     }
 
     @Override
     public void delete(String folder, Predicate<String> names) throws IOException {
-        for (String name : list(folder).keySet()) {
-            if (names.test(name)) {
-                call(
-                        "delete",
-                        folder + name,
-                        s3 ->
-                                s3.deleteObject(
-                                        request -> request.bucket(bucket).key(key(folder + name))));
-            }
-        }
         // The parts that a killed backup has left cost money, and no listing of objects shows them.
+        // They come first: without the permission to list them, a backup must stay whole.
         for (var upload :
                 call(
                                 "list the uploads of",
@@ -122,6 +112,16 @@ public final class S3Store implements Store {
             String name = upload.key().substring(key(folder).length());
             if (names.test(name)) {
                 abort(folder + name, upload.uploadId());
+            }
+        }
+        for (String name : list(folder).keySet()) {
+            if (names.test(name)) {
+                call(
+                        "delete",
+                        folder + name,
+                        s3 ->
+                                s3.deleteObject(
+                                        request -> request.bucket(bucket).key(key(folder + name))));
             }
         }
     }
@@ -142,29 +142,7 @@ public final class S3Store implements Store {
         try {
             return request.run(client);
         } catch (S3Exception e) {
-            var details = e.awsErrorDetails();
-            String text =
-                    what
-                            + (details == null || details.errorCode() == null
-                                    ? "HTTP status " + e.statusCode()
-                                    : details.errorCode() + ": " + details.errorMessage());
-            throw switch (e.statusCode()) {
-                case 401, 403 ->
-                        new BackupException(
-                                BackupException.Kind.DENIED,
-                                text,
-                                "check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and their permissions");
-                case 404 ->
-                        new BackupException(
-                                BackupException.Kind.NOT_FOUND,
-                                text,
-                                "check the name; the bucket must exist");
-                default ->
-                        new BackupException(
-                                BackupException.Kind.FAILED,
-                                text,
-                                "check AWS_REGION and --s3-endpoint, and that the store is healthy and has free space");
-            };
+            throw S3Errors.explain(verb, what, e);
         } catch (SdkException | UncheckedIOException e) {
             throw new BackupException(
                     BackupException.Kind.FAILED,

@@ -18,6 +18,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 /// Thread: one.
 final class S3Upload implements Store.Upload {
     private final S3Store store;
+    private final S3Options options;
     private final String path;
     private final ScratchFile part;
     private final MessageDigest md5 = Digests.md5();
@@ -25,8 +26,9 @@ final class S3Upload implements Store.Upload {
     private long filled;
     private @Nullable String uploadId;
 
-    S3Upload(S3Store store, String path, ScratchFile part) {
+    S3Upload(S3Store store, S3Options options, String path, ScratchFile part) {
         this.store = store;
+        this.options = options;
         this.path = path;
         this.part = part;
     }
@@ -63,7 +65,10 @@ final class S3Upload implements Store.Upload {
                                     s3 ->
                                             s3.createMultipartUpload(request ->
                                                     request.bucket(store.bucket())
-                                                            .key(store.key(path))))
+                                                            .key(store.key(path))
+                                                            .serverSideEncryption(
+                                                                    options.encryption())
+                                                            .ssekmsKeyId(options.kmsKeyId())))
                             .uploadId();
         }
         int number = sent.size() + 1;
@@ -107,6 +112,8 @@ final class S3Upload implements Store.Upload {
                                     request ->
                                             request.bucket(store.bucket())
                                                     .key(store.key(path))
+                                                    .serverSideEncryption(options.encryption())
+                                                    .ssekmsKeyId(options.kmsKeyId())
                                                     .contentMD5(digest()),
                                     body()));
             return;

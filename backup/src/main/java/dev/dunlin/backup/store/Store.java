@@ -31,6 +31,9 @@ public interface Store extends Closeable {
     /// directory}
     NavigableMap<String, Long> list(String folder) throws IOException;
 
+    /// Throws if the store is a directory that does not exist. A prefix of a bucket always exists.
+    default void requireExisting() throws BackupException {}
+
     InputStream read(String path) throws IOException;
 
     Upload write(String path) throws IOException;

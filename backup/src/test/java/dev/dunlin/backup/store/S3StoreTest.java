@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -27,25 +28,43 @@ class S3StoreTest {
     private static final @Nullable Integer REAL_PORT = Integer.getInteger("s3.port");
 
     @AutoClose private final FaultyFront front;
+    @AutoClose private final AwsSettings settings;
     @AutoClose private final S3Store store;
     private final Path temp;
     private final byte[] twoParts = new byte[(int) S3Upload.partBytes(0) + 1];
 
+    /// Gives the server's refusal of a request, or null.
+    private volatile Function<FaultyFront.Request, FaultyFront.@Nullable Reply> policy = _ -> null;
+
     S3StoreTest(@TempDir Path temp) throws IOException {
         this.temp = temp;
-        front = new FaultyFront(REAL_PORT == null ? new FakeS3() : FaultyFront.real(REAL_PORT));
+        FaultyFront.Server server = REAL_PORT == null ? new FakeS3() : FaultyFront.real(REAL_PORT);
+        front =
+                new FaultyFront(request ->
+                        policy.apply(request) instanceof FaultyFront.Reply refusal
+                                ? refusal
+                                : server.answer(request));
+        settings = new AwsSettings(temp, front.endpoint());
         store = open("s3://safe/a b+c/" + temp.getFileName() + "/", KEY_ID);
     }
 
     private S3Store open(String url, String keyId) throws IOException {
+        return open(url, keyId, new S3Options(front.endpoint(), null, null, null));
+    }
+
+    private S3Store open(String url, String keyId, S3Options options) throws IOException {
         return new S3Store(
                 url,
-                front.endpoint(),
+                options,
                 Map.of("AWS_ACCESS_KEY_ID", keyId, "AWS_SECRET_ACCESS_KEY", KEY_ID),
                 temp);
     }
 
     private void put(String path, byte[] content) throws IOException {
+        put(store, path, content);
+    }
+
+    private static void put(S3Store store, String path, byte[] content) throws IOException {
         try (var upload = store.write(path)) {
             upload.write(content, 0, content.length);
             upload.commit();
@@ -141,6 +160,124 @@ class S3StoreTest {
                         })
                 .isInstanceOfSatisfying(
                         BackupException.class, error -> assertThat(error.kind()).isEqualTo(kind));
+    }
+
+    @Test
+    void givenAPolicyThatDemandsAKmsKey_whenWritten_thenItWorksOnlyWithThatKey()
+            throws IOException {
+        var s3 = new FakeS3();
+        policy =
+                request -> {
+                    boolean creates =
+                            !String.valueOf(request.uri().getQuery()).contains("uploadId");
+                    boolean encrypts =
+                            "aws:kms"
+                                            .equals(
+                                                    request.headers()
+                                                            .getFirst(
+                                                                    "x-amz-server-side-encryption"))
+                                    && "alias/safe"
+                                            .equals(
+                                                    request.headers()
+                                                            .getFirst(
+                                                                    "x-amz-server-side-encryption-aws-kms-key-id"));
+                    return creates == encrypts
+                            ? s3.answer(request)
+                            : FaultyFront.Reply.error(403, "AccessDenied");
+                };
+
+        assertThatThrownBy(() -> put("small", new byte[1]))
+                .isInstanceOfSatisfying(
+                        BackupException.class,
+                        error -> assertThat(error.next()).contains("--s3-kms-key-id"));
+        try (var encrypting =
+                open(
+                        "s3://safe",
+                        KEY_ID,
+                        new S3Options(front.endpoint(), null, null, "alias/safe"))) {
+            put(encrypting, "small", new byte[1]);
+            put(encrypting, "large", twoParts);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://store.example, , https://store.example/safe/file",
+        "https://store.example, virtual, https://safe.store.example/file",
+        ", , https://safe.s3.amazonaws.com/file",
+        ", path, https://s3.amazonaws.com/safe/file"
+    })
+    void givenAnAddressingStyle_whenAUrlIsMade_thenTheBucketIsInItsPathOrHost(
+            @Nullable String endpoint, @Nullable String addressing, String url) throws IOException {
+        try (var other =
+                open("s3://safe", KEY_ID, new S3Options(endpoint, addressing, null, null))) {
+            // This sends no request.
+            Object made =
+                    other.call(
+                            "read",
+                            "file",
+                            s3 ->
+                                    s3.utilities()
+                                            .getUrl(request -> request.bucket("safe").key("file")));
+            assertThat(made).hasToString(url);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "host, , , --s3-addressing",
+        ", rot13, , --s3-sse",
+        ", AES256, alias/safe, no KMS key"
+    })
+    void givenAWrongOption_whenOpened_thenItIsNamed(
+            @Nullable String addressing,
+            @Nullable String sse,
+            @Nullable String key,
+            String message) {
+        assertThatThrownBy(() ->
+                        open(
+                                "s3://safe",
+                                KEY_ID,
+                                new S3Options(front.endpoint(), addressing, sse, key)))
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void givenNoPermissionToListUploads_whenDeleted_thenAllFilesStayAndThePermissionIsNamed()
+            throws IOException {
+        put("b/SHA256SUMS", new byte[1]);
+        policy =
+                request ->
+                        String.valueOf(request.uri().getQuery()).contains("uploads")
+                                ? FaultyFront.Reply.error(403, "AccessDenied")
+                                : null;
+
+        assertThatThrownBy(() -> store.delete("b/", _ -> true))
+                .isInstanceOfSatisfying(
+                        BackupException.class,
+                        error ->
+                                assertThat(error.next()).contains("s3:ListBucketMultipartUploads"));
+        assertThat(store.list("b/")).containsKey("SHA256SUMS");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "400, ExpiredToken, DENIED, renew",
+        "403, InvalidObjectState, PRECONDITION, archived",
+        "400, KMS.DisabledException, FAILED, KMS key",
+        "403, SomethingElse, DENIED, --s3-addressing virtual"
+    })
+    void givenAnErrorCode_whenRead_thenTheAdviceFitsIt(
+            int status, String code, BackupException.Kind kind, String advice) {
+        policy = _ -> FaultyFront.Reply.error(status, code);
+
+        assertThatThrownBy(() -> store.read("file"))
+                .isInstanceOfSatisfying(
+                        BackupException.class,
+                        error -> {
+                            assertThat(error.kind()).isEqualTo(kind);
+                            assertThat(error.next()).contains(advice);
+                        });
     }
 
     @Test

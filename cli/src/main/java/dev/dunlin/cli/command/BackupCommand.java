@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,6 +33,19 @@ final class BackupCommand implements Callable<Integer> {
     private final Session session;
 
     @Mixin PlaceOptions place = new PlaceOptions();
+
+    @Option(
+            names = "--s3-sse",
+            paramLabel = "KIND",
+            description =
+                    "Ask for server-side encryption: AES256, aws:kms or aws:kms:dsse. Default: that of the bucket.")
+    @Nullable String sse;
+
+    @Option(
+            names = "--s3-kms-key-id",
+            paramLabel = "KEY",
+            description = "Encrypt with this KMS key. Without --s3-sse, it means aws:kms.")
+    @Nullable String kmsKeyId;
 
     @Option(
             names = "--keep",
@@ -79,10 +93,10 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     private Results.Result work(DataRun run) throws IOException {
-        Store store = place.store(session.environment(), run);
+        Store store = place.store(session.environment(), run, sse, kmsKeyId);
         var catalog = new Catalog(store);
         if (list) {
-            return Results.list(catalog.all());
+            return Results.list(catalog.states());
         }
         if (verify) {
             StoredBackup backup = catalog.chosen();

@@ -2,6 +2,7 @@
 package dev.dunlin.cli.command;
 
 import dev.dunlin.backup.store.DirectoryStore;
+import dev.dunlin.backup.store.S3Options;
 import dev.dunlin.backup.store.S3Store;
 import dev.dunlin.backup.store.Store;
 import dev.dunlin.cli.CliException;
@@ -17,7 +18,7 @@ final class PlaceOptions {
     @Parameters(
             paramLabel = "PLACE",
             description =
-                    "A directory, or s3://BUCKET/PREFIX with $AWS_ACCESS_KEY_ID, $AWS_SECRET_ACCESS_KEY and $AWS_REGION.")
+                    "A directory, or s3://BUCKET/PREFIX with $AWS_REGION. Credentials come from $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY, an AWS profile or an IAM role.")
     String place = "";
 
     @Option(
@@ -26,21 +27,36 @@ final class PlaceOptions {
             description = "An S3-compatible server. Default: $AWS_ENDPOINT_URL, else Amazon S3.")
     @Nullable String endpoint;
 
+    @Option(
+            names = "--s3-addressing",
+            paramLabel = "STYLE",
+            description =
+                    "Where the bucket is in the URL: path, or virtual for the host name. Default: virtual for Amazon S3, else path.")
+    @Nullable String addressing;
+
     Store store(Environment environment, DataRun run) throws IOException {
+        return store(environment, run, null, null);
+    }
+
+    /// {@return a store that asks for this server-side encryption when it writes}
+    Store store(
+            Environment environment, DataRun run, @Nullable String sse, @Nullable String kmsKeyId)
+            throws IOException {
+        var options = new S3Options(endpoint, addressing, sse, kmsKeyId);
         if (place.contains("://")) {
             return run.open()
                     .add(
                             new S3Store(
                                     place,
-                                    endpoint,
+                                    options,
                                     environment.variables(),
                                     DataOptions.scratch(environment)));
         }
-        if (place.isEmpty() || endpoint != null) {
+        if (place.isEmpty() || !options.equals(S3Options.NONE)) {
             throw CliException.usage(
                     place.isEmpty()
                             ? "PLACE is empty"
-                            : "--s3-endpoint is for a bucket, and " + place + " is a directory",
+                            : "the --s3 options are for a bucket, and " + place + " is a directory",
                     "name a directory, or s3://BUCKET/PREFIX");
         }
         return new DirectoryStore(environment.workingDirectory().resolve(place));

@@ -8,7 +8,9 @@ import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -43,24 +45,28 @@ public final class Results {
                 backup.address() + " is intact\n", document(backup, Map.of("verified", true)));
     }
 
-    public static Result list(List<StoredBackup> backups) {
+    public static Result list(Map<StoredBackup, StoredBackup.State> backups) {
         var table = new Table("NAME", "STATE", "SHARDS", "SIZE");
-        for (StoredBackup backup : backups) {
-            table.row(
-                    backup.name(),
-                    backup.isComplete() ? "complete" : "incomplete",
-                    backup.shards(),
-                    Words.bytes(backup.bytes()));
-        }
+        List<Map<String, Object>> documents = new ArrayList<>();
+        backups.forEach((backup, state) -> {
+            String word = state.name().toLowerCase(Locale.ROOT);
+            table.row(backup.name(), word, backup.shards(), Words.bytes(backup.bytes()));
+            documents.add(
+                    document(
+                            backup,
+                            Map.of(
+                                    "state",
+                                    word,
+                                    "complete",
+                                    state == StoredBackup.State.COMPLETE)));
+        });
         return new Result(
                 table.isEmpty() ? "No backups\n" : table.render(),
-                Document.list(
-                        "BackupList",
-                        backups.stream().map(backup -> document(backup, Map.of())).toList()));
+                Document.list("BackupList", documents));
     }
 
     private static Map<String, Object> document(StoredBackup backup, Map<String, Object> more) {
-        var status = new TreeMap<>(more);
+        var status = new TreeMap<String, Object>();
         status.putAll(
                 Map.of(
                         "address",
@@ -71,6 +77,7 @@ public final class Results {
                         backup.shards(),
                         "bytes",
                         backup.bytes()));
+        status.putAll(more);
         var document = Document.of("Backup");
         document.put("metadata", Map.of("name", backup.name()));
         document.put("status", status);
@@ -83,10 +90,17 @@ public final class Results {
         long commands = tally.commands().sum();
         long expired = tally.expired().sum();
         long skipped = tally.skipped().sum();
+        List<String> written = new ArrayList<>();
+        // Only the keys of snapshots are counted, and an append-only file may have none.
+        if (tally.keys().sum() > 0 || commands == 0) {
+            written.add(Words.count(tally.keys().sum(), "key"));
+        }
+        if (commands > 0) {
+            written.add(Words.count(commands, "command"));
+        }
         String text =
                 (dryRun ? "Would write " : "Wrote ")
-                        + Words.count(tally.keys().sum(), "key")
-                        + (commands == 0 ? "" : " and " + Words.count(commands, "command"))
+                        + String.join(" and ", written)
                         + " from "
                         + String.join(", ", sources)
                         + (dryRun ? "" : " in " + Words.duration(seconds))

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.store.Digests;
 import dev.dunlin.clusterbus.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -140,6 +142,62 @@ class BackupTest {
         assertThat(five.clusterctl(0, "backup", place, "--list"))
                 .contains(newer.getFileName() + "  incomplete");
         five.clusterctl(0, "restore", older);
+    }
+
+    @Test
+    void givenAMissingShardFile_whenListedAndPruned_thenTheBackupIsDamagedAndDoesNotCount()
+            throws IOException {
+        three.run("SET k 1");
+        Path whole = backUp(three);
+        Path damaged = backUp(three);
+        Files.delete(damaged.resolve("shard-1.rdb"));
+
+        assertThat(three.clusterctl(0, "backup", place, "--list"))
+                .contains(whole.getFileName() + "  complete", damaged.getFileName() + "  damaged");
+        assertThat(
+                        new ObjectMapper()
+                                .readTree(
+                                        three.clusterctl(
+                                                0, "backup", place, "--list", "-o", "json"))
+                                .findValuesAsText("complete"))
+                .containsExactly("true", "false");
+        three.clusterctl(0, "backup", place, "--keep", 2);
+        assertThat(whole).exists();
+    }
+
+    @Test
+    void givenAnEmptyAndAMissingDirectory_whenListed_thenOnlyTheMissingOneIsAnError() {
+        assertThat(three.clusterctl(0, "backup", place, "--list")).contains("No backups");
+        assertThat(three.clusterctl(3, "backup", place.resolve("nosuch"), "--list"))
+                .contains("there is no directory");
+    }
+
+    @Test
+    void givenALibraryThatDiffersBetweenShards_whenRestored_thenOnlyThatOneIsWarnedOf()
+            throws IOException {
+        String library =
+                "#!lua name=%1$s\nredis.register_function('%1$s', function() return %2$d end)";
+        three.each("FUNCTION", "LOAD", library.formatted("same", 1));
+        three.each("FUNCTION", "LOAD", library.formatted("price", 1));
+        three.at(1, "FUNCTION", "LOAD", "REPLACE", library.formatted("price", 2));
+        backUp(three);
+
+        assertThat(five.clusterctl(0, "restore", place, "--dry-run"))
+                .containsOnlyOnce("function library")
+                .contains("library price differs between");
+    }
+
+    @Test
+    void givenABackupOfANewerRedis_whenRestored_thenItIsNotCalledDamaged() throws IOException {
+        Path backup = backUp(three);
+        Path shard = backup.resolve("shard-0.rdb");
+        Path sums = backup.resolve("SHA256SUMS");
+        Files.writeString(shard, "REDIS0099 and data");
+        five.clusterctl(5, "restore", backup);
+        String sum = HexFormat.of().formatHex(Digests.sha256().digest(Files.readAllBytes(shard)));
+        Files.writeString(sums, Files.readString(sums).replaceFirst("\\w+(?=  shard-0)", sum));
+
+        assertThat(five.clusterctl(4, "restore", backup)).contains("next: use a newer Dunlin");
     }
 
     @Test

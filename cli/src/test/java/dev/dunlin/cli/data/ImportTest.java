@@ -90,7 +90,8 @@ class ImportTest {
                 "ZUNIONSTORE {ZADD3}copy 1 ZADD3",
                 "RENAME text {text}2");
 
-        target.clusterctl(0, "import", source.directory(0).resolve("appendonlydir"));
+        assertThat(target.clusterctl(0, "import", source.directory(0).resolve("appendonlydir")))
+                .containsPattern("Wrote \\d+ commands from");
 
         assertThat(target.contents()).isEqualTo(source.contents());
         assertThat(target.each("FCALL", "seven", 0)).containsOnly("7");
