@@ -122,4 +122,18 @@ class LaunchersTest {
         assertThat(shell.run(WITHOUT_MAVEN + "! bin/dev tools")).contains("has the SHA-256");
         assertThat(temp.resolve(".cache/dunlin/tools")).isEmptyDirectory();
     }
+
+    @Test
+    void givenAMacWithoutTheJdk_whenToolsAreWanted_thenItSaysHowToInstallIt() throws Exception {
+        assertThat(
+                        shell.run(
+                                """
+                                printf '#!/bin/sh\\necho Darwin' >path/uname; chmod +x path/uname
+                                echo 'can_build() { false; }' >>a*/bin/lib/tools.sh
+                                """
+                                        + WITHOUT_MAVEN
+                                        + "! bin/dev tools"))
+                .contains("brew install --cask temurin@25")
+                .doesNotContain("no download");
+    }
 }
