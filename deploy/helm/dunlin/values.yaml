@@ -123,6 +123,8 @@ persistence:
   enabled: true
   # -- Size of each volume; twice `maxmemory` leaves room for a rewrite. It can be raised if the storage class lets volumes grow.
   size: 8Gi
+  # -- For `helm template` and Argo CD: before you raise `size`, put its first value here. Volumes start at this size, and then grow.
+  initialSize: ""
   # -- Storage class; empty means the cluster's default.
   storageClass: ""
   # -- Write each command to the append-only file.
@@ -139,6 +141,10 @@ backup:
   keepDays: 0
   # -- Instead of `s3`: a PersistentVolumeClaim for the backups of this release alone.
   existingClaim: ""
+  # -- Annotations that give the pods that back up and restore an IAM role. The chart puts them on a service account whose name ends in -backup.
+  serviceAccountAnnotations: {}
+  # -- Instead: an existing service account for those pods. With neither value, they use that of the nodes.
+  serviceAccountName: ""
   s3:
     # -- Where the backups of this release alone go, as s3://BUCKET/PREFIX.
     url: ""
@@ -146,8 +152,14 @@ backup:
     endpoint: ""
     # -- Region of the bucket.
     region: us-east-1
-    # -- A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+    # -- A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY; empty means the IAM role of the pod or of its machine.
     existingSecret: ""
+    # -- Server-side encryption to ask for: AES256, aws:kms or aws:kms:dsse; empty means the bucket's default.
+    sse: ""
+    # -- ID or ARN of the KMS key to encrypt with. Without `sse`, it means aws:kms.
+    kmsKeyId: ""
+    # -- Whether the bucket is in the URL's path (path) or in its host name (virtual); empty means path if there is an `endpoint`.
+    addressing: ""
     # -- A Secret whose ca.crt has the authority of the server's certificate; empty means the public authorities.
     caSecret: ""
   # -- Resources of the pods that back up, restore and import. Half of the memory limit is their Java heap.
@@ -183,6 +195,9 @@ controlPlane:
   heapMiB: 192
   # -- Size of the volume that keeps its journal.
   storage: 1Gi
+  # -- Of a new StatefulSet. Parallel lets a rollback replace a pod that cannot start. Empty means Parallel, but OrderedReady with
+  # -- `helm template` and Argo CD, which cannot tell whether the StatefulSet is new.
+  podManagementPolicy: ""
   # -- Let it restart pods in a safe order, remove drained shards, and write events. It gets a token and, for each shard, a Role that
   # -- covers only that shard's objects. The user who installs the chart must be allowed to create Roles.
   kubernetes: true
@@ -266,6 +281,8 @@ jvmOptions: ["-XX:+UseSerialGC"]
 podAnnotations: {}
 # -- Labels of the nodes' pods.
 podLabels: {}
+# -- User, group and fsGroup of all pods. `assigned` leaves them to the platform, as OpenShift requires.
+userId: 10001
 # -- Priority class of all pods.
 priorityClassName: ""
 # -- Node selector of all pods.

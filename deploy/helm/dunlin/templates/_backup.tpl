@@ -9,10 +9,19 @@
 {{- if eq (empty $s3.url) (empty $backup.existingClaim) -}}
 {{- fail "Backups need one place: set either backup.s3.url or backup.existingClaim." -}}
 {{- end -}}
-{{- if and $s3.url (not $s3.existingSecret) -}}
-{{- fail "backup.s3.url needs credentials: set backup.s3.existingSecret." -}}
-{{- end -}}
 {{- $s3.url | default "/backups" | trimSuffix "/" -}}
+{{- end -}}
+
+{{/* The service account of the pods that back up and restore; empty means that of the nodes. */}}
+{{- define "dunlin.backupAccount" -}}
+{{- $backup := .Values.backup | default dict -}}
+{{- if and $backup.serviceAccountName $backup.serviceAccountAnnotations -}}
+{{- fail "The chart does not annotate an existing service account: set either backup.serviceAccountName or backup.serviceAccountAnnotations." -}}
+{{- else if $backup.serviceAccountAnnotations -}}
+{{- include "dunlin.fullname" . }}-backup
+{{- else -}}
+{{- $backup.serviceAccountName | default "" -}}
+{{- end -}}
 {{- end -}}
 
 {{/* The pod that runs clusterctl's `command` with `args`. It gets the `claim` as /backups or /files, and the `secret` as /etc/peer. */}}
@@ -30,7 +39,7 @@ metadata:
     app.kubernetes.io/component: {{ .command }}
 spec:
   restartPolicy: Never
-  serviceAccountName: {{ include "dunlin.serviceAccountName" $root }}
+  serviceAccountName: {{ ternary "" (include "dunlin.backupAccount" $root) $imports | default (include "dunlin.serviceAccountName" $root) }}
   automountServiceAccountToken: false
   {{- if $imports }}
   # SIGTERM ends `import --follow`, which then still has to visit every key.
@@ -51,18 +60,34 @@ spec:
         {{- end }}
         - --seed={{ include "dunlin.fullname" $root }}.{{ $root.Release.Namespace }}.svc.{{ $root.Values.cluster.domain }}:{{ int $root.Values.port }}
         - --wait=900
+        {{- if $s3.url }}
+        {{- with $s3.addressing }}
+        - --s3-addressing={{ . }}
+        {{- end }}
+        {{- if eq .command "backup" }}
+        {{- with $s3.sse }}
+        - "--s3-sse={{ . }}"
+        {{- end }}
+        {{- with $s3.kmsKeyId }}
+        - {{ printf "--s3-kms-key-id=%s" . | quote }}
+        {{- end }}
+        {{- end }}
+        {{- end }}
         {{- with include "dunlin.loginArgs" $root | trim }}
         {{- . | nindent 8 }}
         {{- end }}
       {{- if $s3.url }}
+      {{- with $s3.existingSecret }}
       envFrom:
         - secretRef:
-            name: {{ $s3.existingSecret | quote }}
+            name: {{ . | quote }}
+      {{- end }}
       env:
         - name: AWS_REGION
           value: {{ $s3.region | default "us-east-1" | quote }}
         {{- with $s3.endpoint }}
-        - name: AWS_ENDPOINT_URL
+        {{- /* Without keys, STS may be needed, and AWS_ENDPOINT_URL would apply to that too. */}}
+        - name: {{ empty $s3.existingSecret | ternary "AWS_ENDPOINT_URL_S3" "AWS_ENDPOINT_URL" }}
           value: {{ . | quote }}
         {{- end }}
         {{- if .secret }}

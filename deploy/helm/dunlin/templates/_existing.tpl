@@ -13,6 +13,21 @@
 {{- end -}}
 {{- end -}}
 
+{{/*
+The control plane's podManagementPolicy; empty means Kubernetes's default, OrderedReady, which never replaces a pod that cannot start.
+The field cannot change. So Parallel is only for a StatefulSet that has it, or that is known not to exist yet.
+*/}}
+{{- define "dunlin.controlPodPolicy" -}}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "dunlin.controlName" .) -}}
+{{- if $set -}}
+{{- if eq (dig "spec" "podManagementPolicy" "" $set) "Parallel" }}Parallel{{ end -}}
+{{- else if .Values.controlPlane.podManagementPolicy -}}
+{{- .Values.controlPlane.podManagementPolicy -}}
+{{- else if include "dunlin.canAsk" . -}}
+Parallel
+{{- end -}}
+{{- end -}}
+
 {{/* "yes" when a node has a volume claim that is smaller than persistence.size. */}}
 {{- define "dunlin.smallVolumes" -}}
 {{- $wanted := include "dunlin.bytes" .Values.persistence.size | int64 -}}

@@ -255,9 +255,12 @@ capabilities:
 
 {{- define "dunlin.podSecurity" -}}
 runAsNonRoot: true
-runAsUser: 10001
-runAsGroup: 10001
-fsGroup: 10001
+{{- if ne (toString .Values.userId) "assigned" }}
+{{- $id := .Values.userId | default 10001 | int64 }}
+runAsUser: {{ $id }}
+runAsGroup: {{ $id }}
+fsGroup: {{ $id }}
+{{- end }}
 fsGroupChangePolicy: OnRootMismatch
 seccompProfile:
   type: RuntimeDefault

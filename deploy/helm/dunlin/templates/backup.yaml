@@ -4,8 +4,27 @@
 {{- if and (.Values.restore).backup (.Values.import).args }}
 {{- fail "restore.backup and import.args would write at the same time: set one of them." }}
 {{- end }}
+{{- if and (eq (toString ($backup.s3).sse) "AES256") ($backup.s3).kmsKeyId }}
+{{- fail "AES256 uses no KMS key: remove backup.s3.sse or backup.s3.kmsKeyId." }}
+{{- end }}
+{{- with $backup.serviceAccountAnnotations }}
+---
+# Not the nodes' account, so that they do not get the role that may read and delete backups.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ include "dunlin.backupAccount" $ }}
+  namespace: {{ $.Release.Namespace }}
+  labels:
+    {{- include "dunlin.labels" $ | nindent 4 }}
+    app.kubernetes.io/component: backup
+  annotations:
+    {{- toYaml . | nindent 4 }}
+automountServiceAccountToken: false
+{{- end }}
 {{- if $backup.schedule }}
 {{- $args := list (include "dunlin.backupPlace" .) (printf "--keep=%d" (dig "keep" 7 $backup | int)) (printf "--keep-days=%d" (int $backup.keepDays)) }}
+---
 apiVersion: batch/v1
 kind: CronJob
 metadata:

@@ -12,6 +12,9 @@ metadata:
 spec:
   serviceName: {{ include "dunlin.controlName" . }}
   replicas: 1
+  {{- with include "dunlin.controlPodPolicy" . }}
+  podManagementPolicy: {{ . }}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "dunlin.selector" . | nindent 6 }}

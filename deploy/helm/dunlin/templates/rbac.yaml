@@ -66,6 +66,10 @@ rules:
     resources: [pods]
     resourceNames: {{ toJson $pods }}
     verbs: [get, delete]
+  - apiGroups: [""]
+    resources: [pods/eviction]
+    resourceNames: {{ toJson $pods }}
+    verbs: [create]
   # Before a drained shard is removed, its Services, budget and roles are made to belong to it, so that they are removed with it. Volume
   # claims are patched when they are to grow.
   - apiGroups: [""]

@@ -182,7 +182,7 @@ spec:
         resources:
           requests:
             # A claim template cannot be changed, so it keeps the first size; the claims themselves grow to persistence.size.
-            storage: {{ include "dunlin.templateSize" (dict "root" . "set" $name "size" .Values.persistence.size) }}
+            storage: {{ include "dunlin.templateSize" (dict "root" . "set" $name "size" (.Values.persistence.initialSize | default .Values.persistence.size)) }}
   {{- end }}
 {{- if .Values.pdb.enabled }}
 ---

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.io.IOException;
@@ -68,12 +69,50 @@ class ChartBackupTest {
     }
 
     @Test
-    void givenNoPlaceOrNoCredentials_whenRendered_thenTheValueIsNamed() {
+    void givenNoPlace_whenRendered_thenTheValueIsNamed() {
         var helm = Chart.helm("default.yaml").set("backup.schedule", "@daily");
 
         assertThatThrownBy(helm::call).hasMessageContaining("backup.existingClaim");
-        assertThatThrownBy(helm.set("backup.s3.url", "s3://safe")::call)
-                .hasMessageContaining("backup.s3.existingSecret");
+    }
+
+    @Test
+    void givenARoleAndNoKeys_whenRendered_thenOnlyBackupAndRestoreGetTheRole() throws IOException {
+        var chart =
+                Chart.strict(
+                        Chart.helm("default.yaml")
+                                .set("backup.schedule", "@daily")
+                                .set("backup.serviceAccountAnnotations.role", "backups")
+                                .set("backup.s3.url", "s3://safe")
+                                .set("backup.s3.sse", "aws:kms")
+                                .set("backup.s3.kmsKeyId", "alias/safe")
+                                .set("backup.s3.addressing", "virtual")
+                                .set("restore.backup", "newest")
+                                .call());
+        String name = "orders-db-dunlin-backup";
+        PodSpec backup =
+                chart.named(CronJob.class, name)
+                        .getSpec()
+                        .getJobTemplate()
+                        .getSpec()
+                        .getTemplate()
+                        .getSpec();
+        PodSpec restore = chart.all(Job.class).getFirst().getSpec().getTemplate().getSpec();
+
+        assertThat(chart.all(ServiceAccount.class))
+                .filteredOn(account -> account.getMetadata().getAnnotations().containsKey("role"))
+                .map(account -> account.getMetadata().getName())
+                .containsExactly(name);
+        assertThat(List.of(backup, restore))
+                .allMatch(pod -> pod.getServiceAccountName().equals(name))
+                .allMatch(pod -> pod.getContainers().getFirst().getEnvFrom().isEmpty());
+        assertThat(arguments(backup))
+                .contains(
+                        "--s3-addressing=virtual",
+                        "--s3-sse=aws:kms",
+                        "--s3-kms-key-id=alias/safe");
+        assertThat(arguments(restore))
+                .filteredOn(word -> word.startsWith("--s3"))
+                .containsExactly("--s3-addressing=virtual");
     }
 
     private static Job job(HelmTemplate helm) throws IOException {

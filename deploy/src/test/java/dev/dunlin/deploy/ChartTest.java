@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -306,6 +307,7 @@ class ChartTest {
                 .containsExactly(
                         tuple("statefulsets", List.of("get", "patch", "delete")),
                         tuple("pods", List.of("get", "delete")),
+                        tuple("pods/eviction", List.of("create")),
                         tuple("services", List.of("get", "patch", "delete")),
                         tuple("persistentvolumeclaims", List.of("get", "patch")),
                         tuple("poddisruptionbudgets", List.of("get", "patch", "delete")),
@@ -358,6 +360,10 @@ class ChartTest {
                         "tls",
                         "metrics",
                         "logFormat",
+                        "userId",
+                        "backup",
+                        "persistence.initialSize",
+                        "controlPlane.podManagementPolicy",
                         "networkPolicy.monitors",
                         "controlPlane.tokensSecret",
                         "controlPlane.tokensKey",
@@ -408,6 +414,65 @@ class ChartTest {
                         tuple("20Gi", "20Gi"), tuple("8Gi", "20Gi"), tuple("20Gi", "20Gi"));
         assertThat(larger.notes()).contains("Volumes are smaller than 20Gi");
         assertThat(Chart.helm(DEFAULT).notes()).doesNotContain("smaller");
+    }
+
+    @Test
+    void givenAFirstSize_whenLargerVolumesAreRenderedWithoutLookups_thenOnlyTheAnnotationChanges()
+            throws JsonProcessingException {
+        var larger =
+                Chart.helm(DEFAULT)
+                        .set("persistence.initialSize", "8Gi")
+                        .set("persistence.size", "20Gi");
+
+        assertThat(Chart.strict(larger.call()).shards())
+                .extracting(
+                        shard -> volumeSize(shard),
+                        shard -> shard.getMetadata().getAnnotations().get("dunlin.io/volume-size"))
+                .containsOnly(tuple("8Gi", "20Gi"));
+    }
+
+    @Test
+    void givenANewControlPlane_whenRendered_thenAPodThatCannotStartIsReplaced()
+            throws JsonProcessingException {
+        assertThat(control(Chart.rendered(DEFAULT)).getSpec().getPodManagementPolicy())
+                .isEqualTo("Parallel");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OrderedReady, , true", "Parallel, Parallel, false"})
+    void givenAnExistingControlPlane_whenUpgraded_thenItsPodPolicyStays(
+            String existing, @Nullable String rendered, boolean advice)
+            throws JsonProcessingException {
+        String name = "orders-db-dunlin-control";
+        HelmTemplate upgrade =
+                Chart.helm(DEFAULT)
+                        .given(
+                                Map.of(
+                                        "/apis/apps/v1/namespaces/shop/statefulsets/" + name,
+                                        """
+                                        {"apiVersion":"apps/v1","kind":"StatefulSet","metadata":{"name":"%s"},"spec":{"podManagementPolicy":"%s"}}
+                                        """
+                                                .formatted(name, existing)));
+
+        assertThat(control(Chart.strict(upgrade.call())).getSpec().getPodManagementPolicy())
+                .isEqualTo(rendered);
+        assertThat(upgrade.notes().contains(name + " --cascade=orphan")).isEqualTo(advice);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"assigned, ", "1000680000, 1000680000"})
+    void givenAUserId_whenRendered_thenAllPodsHaveItOrLeaveItToThePlatform(
+            String value, @Nullable Long id) throws JsonProcessingException {
+        Chart chart = Chart.strict(Chart.helm(DEFAULT).set("userId", value).call());
+
+        assertThat(chart.all(StatefulSet.class))
+                .map(set -> set.getSpec().getTemplate().getSpec().getSecurityContext())
+                .extracting(
+                        pod -> pod.getRunAsUser(),
+                        pod -> pod.getRunAsGroup(),
+                        pod -> pod.getFsGroup(),
+                        pod -> pod.getRunAsNonRoot())
+                .containsOnly(tuple(id, id, id, true));
     }
 
     @Test
