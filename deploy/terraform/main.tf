@@ -5,12 +5,13 @@ locals {
     fullnameOverride = var.name
     image            = var.image
     cluster = {
-      shards          = var.shards
-      replicas        = var.replicas
-      acceptNoReplica = var.accept_no_replica
-      durability      = var.durability
-      minCopies       = var.min_copies
-      config          = var.redis_config
+      shards            = var.shards
+      replicas          = var.replicas
+      acceptNoReplica   = var.accept_no_replica
+      durability        = var.durability
+      minCopies         = var.min_copies
+      config            = var.redis_config
+      keepRemovedShards = var.keep_shards
     }
     port         = var.port
     controlPlane = { port = var.control_plane_port }
@@ -32,8 +33,8 @@ resource "helm_release" "dunlin" {
   values           = concat([yamlencode(local.values)], var.extra_values)
   timeout          = var.timeout
 
-  # Moving data can take long: do not wait for it, and do not roll back a change that is slow but healthy.
-  wait   = false
+  # Slot migrations can take long. Helm never waits for them, and must not roll back a change that is slow but healthy.
+  wait   = var.wait
   atomic = false
 
   lifecycle {

@@ -11,5 +11,6 @@ output "control_plane" {
 
 output "revision" {
   description = "Revision of the release, which each change raises."
-  value       = helm_release.dunlin.metadata.revision
+  # In version 2 of the provider, metadata is a list.
+  value = one(helm_release.dunlin.metadata[*].revision)
 }

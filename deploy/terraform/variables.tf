@@ -156,6 +156,18 @@ variable "extra_values" {
   nullable    = false
 }
 
+variable "keep_shards" {
+  description = "Keep shards running when they leave the release, also after terraform destroy. With false, destroy removes them, but lowering shards loses their data."
+  type        = bool
+  default     = true
+}
+
+variable "wait" {
+  description = "Fail unless the control plane becomes ready within timeout, which finds an image that cannot be pulled."
+  type        = bool
+  default     = false
+}
+
 variable "timeout" {
   description = "Seconds that Helm may take for one operation."
   type        = number

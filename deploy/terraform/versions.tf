@@ -3,10 +3,9 @@ terraform {
   required_version = ">= 1.7"
 
   required_providers {
-    # Version 3 turned the provider's blocks into attributes; this module is written for it.
     helm = {
       source  = "hashicorp/helm"
-      version = "~> 3.0"
+      version = ">= 2.17, < 4.0"
     }
   }
 }

@@ -23,6 +23,7 @@ module "dunlin" {
   image     = { repository = "registry.example.com/dunlin", tag = "0.1.0" }
   shards    = 3
   replicas  = 1
+  wait      = true
 
   redis_config = {
     maxmemory-policy = "allkeys-lru"

@@ -23,6 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks what can be checked of the Terraform module without Terraform: its files parse, its names agree, and the
 /// chart accepts the values that it passes on. `terraform/check` checks format, types and the provider's schema.
@@ -64,12 +66,11 @@ class TerraformTest {
                                 .containsKeys("description", "type", "default"));
     }
 
-    @Test
-    void givenTheExample_whenItCallsTheModule_thenItSetsOnlyWhatThereIs() throws IOException {
-        Map<String, Object> call =
-                map(
-                        block(parse(MODULE.resolve("examples/minimal/main.tf")), "module")
-                                .get("dunlin"));
+    @ParameterizedTest
+    @ValueSource(strings = {"minimal", "production"})
+    void givenAnExample_whenItCallsTheModule_thenItSetsOnlyWhatThereIs(String example)
+            throws IOException {
+        Map<String, Object> call = call(example);
         Set<String> variables = block(parse(MODULE.resolve("variables.tf")), "variable").keySet();
 
         call.remove("source");
@@ -102,9 +103,74 @@ class TerraformTest {
                 .isEqualTo(chart.get("resources"));
     }
 
+    @Test
+    void givenKeepShardsIsFalse_whenTheModuleFillsTheChart_thenDestroyLeavesNoObject()
+            throws IOException {
+        Path values = temp.resolve("values.yaml");
+        YAML.writeValue(values.toFile(), values(Map.of("keep_shards", false)));
+
+        assertThat(Chart.helm("default.yaml").withValuesFile(values).call())
+                .doesNotContain("helm.sh/resource-policy");
+    }
+
+    @Test
+    void givenTheProductionExample_whenRendered_thenItHasThreeZonesTlsBackupsAndMonitoring()
+            throws IOException {
+        Path example = MODULE.resolve("examples/production");
+        Map<String, Object> inputs = block(parse(example.resolve("variables.tf")), "variable");
+        String extra =
+                Pattern.compile("\\$\\{(\\w+)}")
+                        .matcher(Files.readString(example.resolve("values.yaml.tftpl")))
+                        .replaceAll(use -> {
+                            assertThat(inputs).containsKey(use.group(1));
+                            return use.group(1).equals("backup_url") ? "s3://safe" : "given";
+                        });
+        Path values = temp.resolve("values.yaml");
+        YAML.writeValue(
+                values.toFile(),
+                values(Map.of("replicas", requireNonNull(call("production").get("replicas")))));
+
+        Chart chart =
+                Chart.strict(
+                        Chart.helm("default.yaml")
+                                .withValuesFile(values)
+                                .withValuesFile(
+                                        Files.writeString(temp.resolve("extra.yaml"), extra))
+                                .call());
+
+        assertThat(chart.shards())
+                .allSatisfy(set -> {
+                    assertThat(set.getSpec().getReplicas()).isEqualTo(3);
+                    assertThat(set.getSpec().getTemplate().getSpec().getTopologySpreadConstraints())
+                            .map(spread ->
+                                    spread.getTopologyKey() + " " + spread.getWhenUnsatisfiable())
+                            .containsExactly("topology.kubernetes.io/zone DoNotSchedule");
+                });
+        assertThat(chart.objects())
+                .map(object -> object.getKind() + " " + object.getMetadata().getName())
+                .contains(
+                        "Certificate dunlin",
+                        "CronJob dunlin-backup",
+                        "ServiceAccount dunlin-backup",
+                        "ServiceMonitor dunlin",
+                        "PrometheusRule dunlin");
+    }
+
+    /// {@return the arguments that an example gives to the module}
+    private static Map<String, Object> call(String example) throws IOException {
+        Path file = MODULE.resolve("examples").resolve(example).resolve("main.tf");
+        return block(block(parse(file), "module"), "dunlin");
+    }
+
     /// What `local.values` is when every variable has its default.
     private static Map<String, Object> defaults() throws IOException {
+        return values(Map.of());
+    }
+
+    /// What `local.values` is when these variables are set.
+    private static Map<String, Object> values(Map<String, Object> set) throws IOException {
         Map<String, Object> variables = block(parse(MODULE.resolve("variables.tf")), "variable");
+        set.forEach((name, value) -> block(variables, name).put("default", value));
         Map<String, Object> locals = block(parse(MODULE.resolve("main.tf")), "locals");
         return map(filled(block(locals, "values"), variables));
     }

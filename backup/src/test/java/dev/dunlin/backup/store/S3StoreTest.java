@@ -28,7 +28,7 @@ class S3StoreTest {
     private static final @Nullable Integer REAL_PORT = Integer.getInteger("s3.port");
 
     @AutoClose private final FaultyFront front;
-    @AutoClose private final AwsSettings settings;
+    @AutoClose final AwsSettings settings;
     @AutoClose private final S3Store store;
     private final Path temp;
     private final byte[] twoParts = new byte[(int) S3Upload.partBytes(0) + 1];
@@ -40,10 +40,10 @@ class S3StoreTest {
         this.temp = temp;
         FaultyFront.Server server = REAL_PORT == null ? new FakeS3() : FaultyFront.real(REAL_PORT);
         front =
-                new FaultyFront(request ->
-                        policy.apply(request) instanceof FaultyFront.Reply refusal
-                                ? refusal
-                                : server.answer(request));
+                new FaultyFront(request -> {
+                    FaultyFront.Reply refusal = policy.apply(request);
+                    return refusal == null ? server.answer(request) : refusal;
+                });
         settings = new AwsSettings(temp, front.endpoint());
         store = open("s3://safe/a b+c/" + temp.getFileName() + "/", KEY_ID);
     }
