@@ -290,17 +290,18 @@ public final class KubernetesPlatform implements Platform {
     /// manager, so with that record it could not take the shard back.
     private void disownFields(StatefulSet set) throws IOException {
         var managers = set.getMetadata().getManagedFields();
-        for (int i = 0; i < managers.size(); i++) {
-            if (MANAGER.equals(managers.get(i).getManager())) {
-                patch(
-                        set,
-                        """
-                        [{"op":"test","path":"/metadata/managedFields/%1$d/manager","value":"%2$s"},
-                         {"op":"remove","path":"/metadata/managedFields/%1$d"}]\
-                        """
-                                .formatted(i, MANAGER));
-                return;
-            }
+        var others = managers.stream().filter(each -> !MANAGER.equals(each.getManager())).toList();
+        if (others.size() < managers.size()) {
+            // An entry cannot be removed by its index: each change of the status reorders them.
+            patch(
+                    set,
+                    """
+                    [{"op":"test","path":"/metadata/generation","value":%d},
+                     {"op":"replace","path":"/metadata/managedFields","value":%s}]
+                    """
+                            .formatted(
+                                    set.getMetadata().getGeneration(),
+                                    client.getKubernetesSerialization().asJson(others)));
         }
     }
 

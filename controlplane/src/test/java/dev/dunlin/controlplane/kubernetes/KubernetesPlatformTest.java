@@ -260,7 +260,7 @@ class KubernetesPlatformTest {
         assertThat(api.bodies)
                 .singleElement()
                 .asString()
-                .contains("\"remove\",\"path\":\"/metadata/managedFields/1\"");
+                .contains("/managedFields\",\"value\":[{\"manager\":\"helm\"}]");
     }
 
     @Test
