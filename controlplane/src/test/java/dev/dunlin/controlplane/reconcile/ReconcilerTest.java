@@ -193,6 +193,19 @@ class ReconcilerTest {
     }
 
     @Test
+    void givenARestartThatThePlatformDefers_whenKept_thenItWaitsWithoutBackingOff()
+            throws Exception {
+        keep(layout(3, 1), Fault.NONE, 0);
+        platform.outdated.add(node(0, 1).address);
+        platform.budgetUsedUp = true;
+
+        try (var kept = new Kept(layout(3, 1), Fault.NONE, 0)) {
+            assertThat(kept.reconciler.turn()).isEqualTo(kept.reconciler.turn());
+            assertThat(kept.reconciler.status()).isEqualTo("the budget is used up");
+        }
+    }
+
+    @Test
     void givenANodeThatCannotStart_whenItsSettingsAreMended_thenItIsRestartedWhateverElseIsMissing()
             throws Exception {
         keep(layout(3, 1), Fault.NONE, 0);
@@ -206,6 +219,7 @@ class ReconcilerTest {
 
     /// Records what it is told to do.
     private final class FakePlatform implements Platform {
+        boolean budgetUsedUp;
         final Set<HostPort> outdated = new HashSet<>();
         final List<HostPort> restarted = new ArrayList<>();
         final List<HostPort> ledWhenRestarted = new ArrayList<>();
@@ -217,7 +231,10 @@ class ReconcilerTest {
         }
 
         @Override
-        public void restart(HostPort place) {
+        public void restart(HostPort place) throws NotNow {
+            if (budgetUsedUp) {
+                throw new NotNow("the budget is used up");
+            }
             outdated.remove(place);
             restarted.add(place);
             cluster.at(place).maxMemory = 0;
