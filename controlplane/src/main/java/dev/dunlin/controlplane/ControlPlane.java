@@ -129,8 +129,13 @@ public final class ControlPlane implements AutoCloseable {
                                 Executors::newVirtualThreadPerTaskExecutor));
         var eventLog = new EventLog(dataDirectory);
         var events = new EventRecorder(eventLog, System::currentTimeMillis);
-        runner.onChange(events::workflowChanged);
         poller = new ClusterPoller(changes, runner, events);
+        runner.onChange(workflow -> {
+            events.workflowChanged(workflow);
+            if (workflow.state().ended()) {
+                poller.pollSoon();
+            }
+        });
         AccessInterceptor access = listener.access();
         List<BindableService> services =
                 List.of(

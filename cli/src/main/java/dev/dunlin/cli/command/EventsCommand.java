@@ -11,6 +11,7 @@ import dev.dunlin.controlplane.v1.EventServiceGrpc;
 import dev.dunlin.controlplane.v1.ListEventsRequest;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -85,7 +86,10 @@ final class EventsCommand implements Callable<Integer> {
             if (watch) {
                 watch(connection, request);
             } else {
-                List<Event> events = connection.call(c -> c.events().list(request)).getEventsList();
+                List<Event> events =
+                        connection.call(c -> c.events().list(request)).getEventsList().stream()
+                                .sorted(Comparator.comparingLong(Event::getTimeMs))
+                                .toList();
                 session.print(
                         common.output,
                         events.isEmpty()

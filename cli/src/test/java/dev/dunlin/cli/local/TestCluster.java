@@ -18,7 +18,7 @@ import java.util.List;
 /// A local cluster on free ports, driven by clusterctl alone, and looked at through `status -o json`.
 final class TestCluster {
     private static final int NODES = 6;
-    private static final int SPARE = 3;
+    private static final int SPARE = 5;
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -46,10 +46,11 @@ final class TestCluster {
                         "--port-base",
                         Integer.toString(portBase),
                         "--control-port",
-                        Integer.toString(portBase - 1),
-                        "--node-timeout",
-                        "3000"));
+                        Integer.toString(portBase - 1)));
         args.addAll(upOptions);
+        if (!upOptions.contains("--node-timeout")) {
+            args.addAll(List.of("--node-timeout", "3000"));
+        }
         ok(args.toArray(String[]::new));
     }
 

@@ -10,6 +10,7 @@ import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.PartitionSelectorException;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
+import io.lettuce.core.cluster.api.sync.RedisClusterCommands;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,14 +42,21 @@ final class WriteLoad implements AutoCloseable {
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final List<Thread> threads = new ArrayList<>();
 
+    /// Writes a key, and returns when that is acknowledged.
+    @FunctionalInterface
+    interface Write {
+        String run(RedisClusterCommands<String, String> commands, String key, String value);
+    }
+
+    private final Write write;
+
     WriteLoad(int port) {
-        client =
-                RedisClusterClient.create(
-                        RedisURI.builder()
-                                .withHost("127.0.0.1")
-                                .withPort(port)
-                                .withTimeout(TIMEOUT)
-                                .build());
+        this(RedisURI.builder().withHost("127.0.0.1").withPort(port), RedisClusterCommands::set);
+    }
+
+    WriteLoad(RedisURI.Builder address, Write write) {
+        this.write = write;
+        client = RedisClusterClient.create(address.withTimeout(TIMEOUT).build());
         client.setOptions(
                 ClusterClientOptions.builder()
                         .maxRedirects(16)
@@ -70,7 +78,7 @@ final class WriteLoad implements AutoCloseable {
             String key = "w" + writer + ":" + value % KEYS_PER_WRITER;
             String text = Long.toString(value);
             try {
-                routed(() -> connection.sync().set(key, text));
+                routed(() -> write.run(connection.sync(), key, text));
                 acknowledged.put(key, value);
                 writes.incrementAndGet();
             } catch (RuntimeException e) {
@@ -97,6 +105,11 @@ final class WriteLoad implements AutoCloseable {
                 LockSupport.parkNanos(10_000_000);
             }
         }
+    }
+
+    /// {@return the connection, for other commands}
+    StatefulRedisClusterConnection<String, String> connection() {
+        return connection;
     }
 
     /// Waits until this many more writes were acknowledged.

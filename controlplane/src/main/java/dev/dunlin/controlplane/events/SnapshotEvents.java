@@ -60,7 +60,14 @@ final class SnapshotEvents {
                 }
             }
             if (!changing) {
-                events.addAll(movedSlots(earlier.topology(), now.topology(), unixMs));
+                List<String> promoted =
+                        events.stream()
+                                .filter(event -> event.kind() == Event.Kind.FAILOVER)
+                                .map(Event::object)
+                                .toList();
+                movedSlots(earlier.topology(), now.topology(), unixMs).stream()
+                        .filter(event -> !promoted.contains(event.object()))
+                        .forEach(events::add);
             }
         }
         before = now;
@@ -166,7 +173,9 @@ final class SnapshotEvents {
                         + describe(cause, durationMs)
                         + (safe
                                 ? "; no acknowledged write was lost"
-                                : "; any writes that it had not received are lost");
+                                : reported
+                                        ? "; any writes that it had not received are lost"
+                                        : "; writes may have been lost");
         return Optional.of(
                 event(
                         reported ? unixMs - Info.number(info, "promotion_ms_ago", 0) : unixMs,
@@ -188,7 +197,7 @@ final class SnapshotEvents {
                             + cause
                             + " failover"
                             + (durationMs < 0 ? "" : " of " + durationMs + " ms");
-            default -> "";
+            default -> " for an unknown reason";
         };
     }
 

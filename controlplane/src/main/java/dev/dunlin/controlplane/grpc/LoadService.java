@@ -81,7 +81,7 @@ public final class LoadService extends LoadServiceGrpc.LoadServiceImplBase {
                             .setWindowMs(windowMs)
                             .addAllShards(shards.stream().map(LoadService::shard).toList())
                             .addAllSlots(slots(shards, order, Math.max(0, request.getSlotsMax())))
-                            .addAllKeys(keys(shards, request.getKeysMax()))
+                            .addAllKeys(keys(shards, order, request.getKeysMax()))
                             .build();
                 });
     }
@@ -118,21 +118,23 @@ public final class LoadService extends LoadServiceGrpc.LoadServiceImplBase {
                 .toList();
     }
 
-    /// {@return the first `limit` keys by CPU time, and then those of the first `limit` by bytes that are not among them}
-    private static List<HotKey> keys(List<ShardUsage> shards, int limit) {
+    /// {@return the first `limit` keys by CPU time and the first `limit` by bytes} Those by bytes come first, unless the order is by CPU time.
+    private static List<HotKey> keys(List<ShardUsage> shards, Metric order, int limit) {
         List<HotKey> all =
                 shards.stream()
                         .flatMap(shard -> shard.keys().stream().map(key -> key(shard, key)))
                         .toList();
-        return Stream.concat(
-                        all.stream()
-                                .filter(HotKey::hasCpu)
-                                .sorted(Comparator.comparingDouble(key -> -key.getCpu()))
-                                .limit(limit),
-                        all.stream()
-                                .filter(HotKey::hasBytes)
-                                .sorted(Comparator.comparingDouble(key -> -key.getBytes()))
-                                .limit(limit))
+        Stream<HotKey> byCpu =
+                all.stream()
+                        .filter(HotKey::hasCpu)
+                        .sorted(Comparator.comparingDouble(key -> -key.getCpu()))
+                        .limit(limit);
+        Stream<HotKey> byBytes =
+                all.stream()
+                        .filter(HotKey::hasBytes)
+                        .sorted(Comparator.comparingDouble(key -> -key.getBytes()))
+                        .limit(limit);
+        return (order == Metric.CPU ? Stream.concat(byCpu, byBytes) : Stream.concat(byBytes, byCpu))
                 .distinct()
                 .toList();
     }

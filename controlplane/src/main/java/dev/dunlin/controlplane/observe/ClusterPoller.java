@@ -10,6 +10,7 @@ import dev.dunlin.controlplane.workflow.Refused;
 import dev.dunlin.controlplane.workflow.WorkflowRunner;
 import java.util.List;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ public final class ClusterPoller implements AutoCloseable {
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofVirtual().name("cluster-poller").factory());
+    private volatile boolean started;
     private volatile Poll last = new Poll(null, List.of(), 0);
 
     public ClusterPoller(Changes changes, WorkflowRunner runner, EventRecorder events) {
@@ -44,11 +46,23 @@ public final class ClusterPoller implements AutoCloseable {
 
     /// Starts polling.
     public void start() {
+        started = true;
         var _ = timer.scheduleWithFixedDelay(this::poll, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 
     Poll last() {
         return last;
+    }
+
+    /// Polls once more without waiting for it, unless polling has not started or has ended.
+    public void pollSoon() {
+        try {
+            if (started) {
+                timer.execute(this::poll);
+            }
+        } catch (RejectedExecutionException _) {
+            // The control plane is stopping.
+        }
     }
 
     /// Polls at once, and returns when that is done.

@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.workflow;
 import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.clusterbus.model.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Info;
@@ -182,6 +183,7 @@ public final class Changes {
                 plan.stepsOf(Step.AttachReplica.class).stream()
                         .map(attach -> attach.replica().id())
                         .collect(Collectors.toSet());
+        StoredConfiguration stored = new ConfigurationChanges(this).newest(snapshot);
         for (NodeProbe node : copies ? joining.reversed() : List.<NodeProbe>of()) {
             // A replica gets the libraries with the data.
             plan =
@@ -191,7 +193,8 @@ public final class Changes {
                                     node,
                                     replicas.contains(node.id())
                                             ? List.of(ConfigItem.Kind.SETTING, ConfigItem.Kind.USER)
-                                            : List.of(ConfigItem.Kind.values()));
+                                            : List.of(ConfigItem.Kind.values()),
+                                    stored);
         }
         // Other plans only warn: they repair a shard, and a small replica is better than none.
         List<String> small = new PlanCheck(client, snapshot, plan).smallReplicas();
@@ -229,7 +232,11 @@ public final class Changes {
                 primary.isPresent() ? List.of() : List.of(ConfigItem.Kind.LIBRARY);
         return checked(
                 new ConfigurationPlans(known, snapshot)
-                        .joining(FillPlace.join(topology, probe, gone, role), probe, copied),
+                        .joining(
+                                FillPlace.join(topology, probe, gone, role),
+                                probe,
+                                copied,
+                                new ConfigurationChanges(this).newest(snapshot)),
                 snapshot);
     }
 

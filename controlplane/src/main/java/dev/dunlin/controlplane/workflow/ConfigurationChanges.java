@@ -71,7 +71,8 @@ public final class ConfigurationChanges {
                 Set.copyOf(snapshot.answering(ClusterNode::isPrimary)));
     }
 
-    private StoredConfiguration newest(ClusterSnapshot snapshot) throws Refused {
+    /// {@return the newest version on any member}
+    StoredConfiguration newest(ClusterSnapshot snapshot) throws Refused {
         Optional<ClusterNode> node =
                 snapshot.topology().nodes().stream()
                         .filter(each -> Info.configurationVersion(snapshot.infoOf(each)) > 0)

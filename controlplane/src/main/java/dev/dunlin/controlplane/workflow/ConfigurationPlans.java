@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.clusterbus.model.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.ConfigurationCopy;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
@@ -28,7 +29,10 @@ record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
     }
 
     /// {@return the plan, with a first step that copies items of these kinds if the joining node lacks some}
-    Plan joining(Plan plan, NodeProbe node, List<ConfigItem.Kind> kinds) throws Refused {
+    ///
+    /// @param stored what the node gets anyway when it joins
+    Plan joining(Plan plan, NodeProbe node, List<ConfigItem.Kind> kinds, StoredConfiguration stored)
+            throws Refused {
         if (kinds.isEmpty()) {
             return plan;
         }
@@ -44,11 +48,57 @@ record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
         }
         Set<ConfigItem> missing =
                 ConfigurationCopy.missing(primaries.values(), own, kinds).keySet();
+        if (Info.configurationVersion(node.info()) >= 0) {
+            missing.removeAll(stored.entries().keySet());
+        }
         if (missing.isEmpty()) {
             return plan;
         }
         var steps = new ArrayList<>(plan.steps());
         steps.addFirst(new Step.CopyConfiguration(node.member(), kinds, ConfigItem.text(missing)));
+        return plan.withSteps(steps);
+    }
+
+    /// {@return the plan, in which the nodes of a shard that gives away all slots keep their roles}
+    ///
+    /// Otherwise they would each copy the data of another shard, and further moves to that shard would have to wait for them. The step
+    /// after the plan's last move must wait until all nodes agree.
+    Plan keepingRoles(Plan plan) throws Refused {
+        var emptied =
+                plan.shards().stream()
+                        .filter(shard -> shard.slotsBefore() > 0 && shard.slotsAfter() == 0)
+                        .flatMap(shard ->
+                                snapshot
+                                        .topology()
+                                        .shardOf(
+                                                snapshot.topology()
+                                                        .node(shard.primary())
+                                                        .orElseThrow())
+                                        .stream())
+                        .toList();
+        Map<HostPort, NodeConfiguration> configurations =
+                known.configurations(snapshot.answering(emptied::contains));
+        var setting = new ConfigItem(ConfigItem.Kind.SETTING, Step.AllowReplicaMigration.NAME);
+        List<Step.Member> nodes =
+                SlotChanges.members(
+                        emptied.stream()
+                                .filter(node ->
+                                        Optional.ofNullable(node.address())
+                                                .map(configurations::get)
+                                                .filter(own ->
+                                                        "yes".equals(own.values().get(setting)))
+                                                .isPresent())
+                                .toList());
+        if (nodes.isEmpty()) {
+            return plan;
+        }
+        var steps = new ArrayList<>(plan.steps());
+        steps.add(
+                steps.lastIndexOf(plan.moves().getLast()) + 2,
+                new Step.AllowReplicaMigration(nodes, true));
+        steps.add(
+                steps.indexOf(plan.moves().getFirst()),
+                new Step.AllowReplicaMigration(nodes, false));
         return plan.withSteps(steps);
     }
 

@@ -129,24 +129,20 @@ final class ConfigurationSteps {
         }
         // After a crash in the middle of a rollback, the step gets here too: a node that has been
         // rolled back refuses `next` as too old.
-        var changed = new ArrayList<HostPort>();
+        var found = new HashSet<StoredConfiguration>();
         List<NodeException> left =
-                onAllNodes(
-                        context,
-                        step,
-                        node -> {
-                            if (List.of(next, reverted).contains(commands.stored(node))) {
-                                changed.add(node);
-                            }
-                        },
-                        false);
-        if (!changed.isEmpty()) {
+                onAllNodes(context, step, node -> found.add(commands.stored(node)), false);
+        boolean changed = found.contains(next) || found.contains(reverted);
+        if (changed) {
             left = onAllNodes(context, step, node -> commands.store(node, reverted), false);
         }
         throw new Failure.StepFailed(
                 "REFUSED",
-                "version " + step.version() + " was refused by " + refusal.get().text(),
-                changed.isEmpty()
+                "version "
+                        + step.version()
+                        + " was refused by "
+                        + (found.contains(reverted) ? "a node earlier" : refusal.get().text()),
+                !changed
                         ? "nothing was changed"
                         : "the old content was restored as version "
                                 + reverted.version()

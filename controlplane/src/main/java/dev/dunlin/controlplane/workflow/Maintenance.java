@@ -42,10 +42,11 @@ public final class Maintenance {
     public Plan drain(String target, int settleMs) throws Refused {
         requireSettle(settleMs);
         ClusterSnapshot snapshot = changes.settled();
-        return changes.checked(
+        Plan plan =
                 Drain.plan(
-                        snapshot, Target.of(snapshot, target), changes.drained(snapshot), settleMs),
-                snapshot);
+                        snapshot, Target.of(snapshot, target), changes.drained(snapshot), settleMs);
+        return changes.checked(
+                new ConfigurationPlans(changes.known(), snapshot).keepingRoles(plan), snapshot);
     }
 
     public Plan uncordon(String text) throws Refused {
@@ -106,7 +107,12 @@ public final class Maintenance {
         ClusterSnapshot snapshot = changes.settled();
         var scale = new Scale(snapshot, size, changes.drained(snapshot));
         List<NodeProbe> fresh = changes.probe(addresses);
-        return changes.checkedJoin(scale.plan(fresh, settleMs), snapshot, fresh, true);
+        return changes.checkedJoin(
+                new ConfigurationPlans(changes.known(), snapshot)
+                        .keepingRoles(scale.plan(fresh, settleMs)),
+                snapshot,
+                fresh,
+                true);
     }
 
     public Plan spreadReplicas() throws Refused {

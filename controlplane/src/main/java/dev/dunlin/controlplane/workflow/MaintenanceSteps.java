@@ -77,6 +77,24 @@ final class MaintenanceSteps {
         }
     }
 
+    /// A node that refuses this only changes its role afterwards, so the workflow goes on.
+    static void allowReplicaMigration(StepContext context, Step.AllowReplicaMigration step) {
+        for (Step.Member node : step.nodes()) {
+            try {
+                context.client()
+                        .setDirective(
+                                node.address(),
+                                Step.AllowReplicaMigration.NAME,
+                                step.allowed() ? "yes" : "no");
+            } catch (NodeException e) {
+                LOG.warn(
+                        "directive not set name={} reason=\"{}\"",
+                        Step.AllowReplicaMigration.NAME,
+                        e.text());
+            }
+        }
+    }
+
     static void cordon(StepContext context, Step.Cordon step) throws Failure.StepFailed {
         try {
             context.store().cordons().add(step.target(), step.primaries());

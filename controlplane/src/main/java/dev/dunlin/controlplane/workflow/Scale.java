@@ -158,6 +158,9 @@ public final class Scale {
         Topology joined = join(fresh, steps);
         List<PlannedMigration> moves = moves(joined);
         steps.addAll(SlotChanges.steps(joined, moves));
+        if (!moves.isEmpty()) {
+            steps.add(new Step.AwaitAgreement());
+        }
         if (!leavingPrimaries.isEmpty()) {
             steps.add(new Step.AwaitClients(SlotChanges.members(leavingPrimaries), settleMs));
         }
@@ -167,7 +170,7 @@ public final class Scale {
                                 .toList())) {
             steps.add(new Step.ForgetNode(node));
         }
-        if (!steps.isEmpty()) {
+        if (!leavingReplicas.isEmpty() || !leavingPrimaries.isEmpty()) {
             steps.add(new Step.AwaitAgreement());
         }
         boolean losesLastReplica =

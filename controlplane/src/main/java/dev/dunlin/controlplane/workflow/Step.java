@@ -38,6 +38,7 @@ import java.util.List;
     @JsonSubTypes.Type(value = Step.RestartNode.class, name = "restartNode"),
     @JsonSubTypes.Type(value = Step.Cordon.class, name = "cordon"),
     @JsonSubTypes.Type(value = Step.Uncordon.class, name = "uncordon"),
+    @JsonSubTypes.Type(value = Step.AllowReplicaMigration.class, name = "allowReplicaMigration"),
 })
 public sealed interface Step {
     /// {@return what it does, in words}
@@ -310,6 +311,26 @@ public sealed interface Step {
         @Override
         public String text() {
             return "mark " + name + " as no longer drained";
+        }
+    }
+
+    /// Sets `cluster-allow-replica-migration`. With `yes`, the nodes of a shard that loses its last slot become replicas of the slot's new owner.
+    record AllowReplicaMigration(List<Member> nodes, boolean allowed) implements Step {
+        /// The directive.
+        static final String NAME = "cluster-allow-replica-migration";
+
+        /// Copies the list.
+        public AllowReplicaMigration {
+            nodes = List.copyOf(nodes);
+        }
+
+        @Override
+        public String text() {
+            return "set "
+                    + NAME
+                    + (allowed ? " yes at " : " no at ")
+                    + String.join(
+                            ", ", nodes.stream().map(node -> node.address().toString()).toList());
         }
     }
 }

@@ -40,6 +40,8 @@ final class StepRunner {
             case Step.DropOldKeys drop -> dropOldKeys(context, drop);
             case Step.AwaitClients await -> MaintenanceSteps.awaitClients(context, await);
             case Step.RestartNode restart -> new NodeRestart(context, restart).run();
+            case Step.AllowReplicaMigration allow ->
+                    MaintenanceSteps.allowReplicaMigration(context, allow);
             case Step.Cordon cordon -> MaintenanceSteps.cordon(context, cordon);
             case Step.Uncordon uncordon -> MaintenanceSteps.uncordon(context, uncordon);
             case Step.StoreConfiguration store -> ConfigurationSteps.store(context, store);

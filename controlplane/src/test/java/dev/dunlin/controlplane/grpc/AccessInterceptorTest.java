@@ -69,6 +69,10 @@ class AccessInterceptorTest {
                                         token(Role.VIEWER),
                                         token(Role.OPERATOR),
                                         token(Role.ADMIN)));
+        // A watch of events needs one to answer with.
+        Files.writeString(
+                temp.resolve("events.jsonl"),
+                "{\"number\":1,\"unixMs\":1,\"kind\":\"ORDER\",\"object\":\"\",\"text\":\"\",\"details\":{}}\n");
         var options =
                 Options.parse(
                         Map.of(),

@@ -9,9 +9,11 @@ import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.topology.Place;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PlacementPlannerTest {
@@ -79,5 +81,28 @@ class PlacementPlannerTest {
 
         assertThatThrownBy(() -> PlacementPlanner.place(List.of(node, node, node), 0, Place::of))
                 .hasMessageContaining("named twice");
+    }
+
+    @Test
+    void givenThreeZonesInAnyOrder_whenPlaced_thenEachHasAPrimaryAndNoShardIsInOneZone() {
+        for (long seed = 1; seed <= 50; seed++) {
+            var nodes =
+                    new ArrayList<>(
+                            IntStream.range(0, 6)
+                                    .mapToObj(i -> new HostPort("host" + i, 1 + i % 3))
+                                    .toList());
+            Collections.shuffle(nodes, new Random(seed));
+
+            var shards =
+                    PlacementPlanner.place(
+                                    nodes, 1, node -> new Place("zone" + node.port(), node.host()))
+                            .shards();
+
+            assertThat(shards).extracting(shard -> shard.primary().port()).doesNotHaveDuplicates();
+            assertThat(shards)
+                    .as("seed %d", seed)
+                    .allMatch(
+                            shard -> shard.replicas().getFirst().port() != shard.primary().port());
+        }
     }
 }

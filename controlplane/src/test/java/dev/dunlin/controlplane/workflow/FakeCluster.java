@@ -48,6 +48,9 @@ public final class FakeCluster {
 
     private int writes;
 
+    /// What happens outside the control plane while a workflow waits.
+    Runnable beforeGossip = () -> {};
+
     /// The commands that each slot gets between two polls of CLUSTER SLOT-LOAD.
     final long[] commandsOfSlot = new long[Slot.COUNT];
 
@@ -220,6 +223,7 @@ public final class FakeCluster {
 
     /// All nodes exchange gossip: introductions are completed, and of two claims to a slot the one with the greater epoch stays.
     void gossip() {
+        beforeGossip.run();
         records.step();
         for (Node node : nodes.values()) {
             node.forgotten.replaceAll((_, rounds) -> rounds - 1);

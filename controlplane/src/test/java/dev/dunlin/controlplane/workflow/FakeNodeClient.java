@@ -653,7 +653,9 @@ public final class FakeNodeClient implements NodeClient {
                     switch (name) {
                         case "appendonly" -> node.appendonly = value.equals("yes");
                         case "appendfsync" -> node.appendfsync = value;
-                        default -> throw error(node, "ERR Unknown option " + name);
+                        default ->
+                                node.configuration.put(
+                                        new ConfigItem(ConfigItem.Kind.SETTING, name), value);
                     }
                     return true;
                 });

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.events;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.clusterbus.model.NodeFlags;
+import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.clusterbus.model.SlotRange;
+import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.controlplane.topology.Topology;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class EventsTest {
+    private static final NodeId A = new NodeId("a".repeat(40));
+    private static final NodeId B = new NodeId("b".repeat(40));
+    private static final Map<String, String> PROMOTED =
+            Map.of(
+                    "run_id",
+                    "1",
+                    "promotions",
+                    "1",
+                    "promotion_cause",
+                    "failure",
+                    "promotion_replaced",
+                    A.value(),
+                    "promotion_ms_ago",
+                    "400",
+                    "promotion_duration_ms",
+                    "1500");
+
+    @TempDir Path temp;
+
+    private static ClusterNode node(NodeId id, @Nullable NodeId primary, SlotSet slots) {
+        return new ClusterNode(
+                id,
+                new HostPort(id.value().substring(0, 1), 1),
+                null,
+                2,
+                NodeFlags.of(
+                        NodeFlags.MYSELF
+                                | (primary == null ? NodeFlags.PRIMARY : NodeFlags.REPLICA)),
+                primary,
+                1,
+                true,
+                slots,
+                List.of());
+    }
+
+    /// A node whose INFO is empty does not answer.
+    private static ClusterSnapshot snapshot(Map<ClusterNode, Map<String, String>> nodes) {
+        var reports = new HashMap<HostPort, ClusterSnapshot.Report>();
+        nodes.forEach((node, info) -> {
+            if (!info.isEmpty()) {
+                reports.put(
+                        Objects.requireNonNull(node.address()),
+                        new ClusterSnapshot.Report.Answered(List.of(node), info, Map.of()));
+            }
+        });
+        return new ClusterSnapshot(new Topology(List.copyOf(nodes.keySet())), reports);
+    }
+
+    private static ClusterSnapshot healthy() {
+        return snapshot(
+                Map.of(
+                        node(A, null, SlotSet.ALL),
+                        Map.of("run_id", "1"),
+                        node(B, A, SlotSet.EMPTY),
+                        Map.of("run_id", "1")));
+    }
+
+    private static ClusterSnapshot failedOver(Map<String, String> ofB) {
+        return snapshot(
+                Map.of(node(A, null, SlotSet.EMPTY), Map.of(), node(B, null, SlotSet.ALL), ofB));
+    }
+
+    private static List<String> texts(EventLog log) {
+        return log.latest(_ -> true, 100).stream()
+                .map(event -> event.object() + " " + event.text())
+                .toList();
+    }
+
+    @Test
+    void
+            givenAFailover_whenPolledAgainAndAfterARestartOfTheControlPlane_thenItIsLoggedOnceWithCauseDurationAndLoss()
+                    throws Exception {
+        var recorder = new EventRecorder(new EventLog(temp), () -> 10_000);
+        List.of(healthy(), failedOver(PROMOTED), failedOver(PROMOTED))
+                .forEach(snapshot -> recorder.polled(snapshot, false));
+        var log = new EventLog(temp);
+        new EventRecorder(log, () -> 20_000).polled(failedOver(PROMOTED), false);
+
+        assertThat(texts(log))
+                .containsExactly(
+                        "b:1 took over from a:1, which had failed, 1500 ms after their last contact; any writes that it had not received are lost",
+                        "a:1 does not answer");
+        Event failover = log.latest(event -> event.kind() == Event.Kind.FAILOVER, 1).getFirst();
+        assertThat(failover.unixMs()).isEqualTo(9600);
+        assertThat(failover.details()).containsEntry("possibleLoss", "true");
+    }
+
+    @Test
+    void givenALosslessShardOrARedisServer_whenItFailsOver_thenTheEventSaysWhatIsKnown()
+            throws Exception {
+        var lossless = new HashMap<>(PROMOTED);
+        lossless.put("durability_mode", "lossless");
+        var log = new EventLog(temp);
+        for (Map<String, String> info : List.of(lossless, Map.of("run_id", "1"))) {
+            var recorder = new EventRecorder(log, () -> 10_000);
+            recorder.polled(healthy(), false);
+            recorder.polled(failedOver(info), false);
+        }
+
+        assertThat(log.latest(event -> event.kind() == Event.Kind.FAILOVER, 9))
+                .extracting(event -> event.text().replaceFirst(".*(unknown reason|contact)", "$1"))
+                .containsExactly(
+                        "contact; no acknowledged write was lost",
+                        "unknown reason; writes may have been lost");
+    }
+
+    @Test
+    void givenAnotherToolMovesSlots_whenPolled_thenThatIsAnEventUnlessAWorkflowRan()
+            throws Exception {
+        var log = new EventLog(temp);
+        var recorder = new EventRecorder(log, () -> 1);
+        for (int slots = 1; slots <= 3; slots++) {
+            SlotSet moved = SlotSet.of(new SlotRange(0, 10 * slots - 1));
+            recorder.polled(
+                    snapshot(
+                            Map.of(
+                                    node(A, null, moved.complement()),
+                                    Map.of("run_id", "1"),
+                                    node(B, null, moved),
+                                    Map.of("run_id", "1"))),
+                    slots == 3);
+        }
+
+        assertThat(texts(log))
+                .containsExactly("b:1 got 10 slots without a workflow of this control plane");
+    }
+
+    @Test
+    void givenManyEventsAndACutLastLine_whenReopened_thenTheLatestAreThereAndNumbersGoOn()
+            throws Exception {
+        var first = new EventLog(temp, 10);
+        IntStream.range(0, 35)
+                .forEach(i ->
+                        first.add(
+                                new Event(i, Event.Kind.ORDER, "x", "y".repeat(10_000), Map.of())));
+        Files.writeString(
+                temp.resolve("events.jsonl"), "{\"number\":36,\"uni", StandardOpenOption.APPEND);
+
+        new EventLog(temp, 10).add(new Event(99, Event.Kind.ORDER, "x", "last", Map.of()));
+
+        var log = new EventLog(temp, 10);
+        assertThat(log.latest(_ -> true, 100))
+                .extracting(Event::number)
+                .containsExactlyElementsOf(LongStream.rangeClosed(21, 36).boxed().toList());
+        assertThat(log.await(35, 0)).extracting(Event::text).containsExactly("last");
+        assertThat(Files.size(temp.resolve("events.1.jsonl"))).isLessThan(10_000);
+    }
+}
