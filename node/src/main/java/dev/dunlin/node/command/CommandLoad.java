@@ -7,6 +7,7 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.observe.HotKeySession;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.observe.SlotCounters;
+import dev.dunlin.node.resp.Decimal;
 import java.util.Objects;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class CommandLoad {
     /// Longer names of hot keys are cut.
     private static final int NAME_BYTES_MAX = 1024;
+
+    /// `*N`, `$N` and three line ends.
+    private static final int FRAME_BYTES = 10;
 
     private static final int NO_SLOT = -1;
 
@@ -86,7 +90,13 @@ final class CommandLoad {
         int slot = slotOf(command, args);
         if (slot != NO_SLOT) {
             slots[grouped] = slot;
-            bytesIn[grouped] = CommandLogs.requestBytes(args);
+            // The lengths of all arguments but the first lie between the arguments, so they need
+            // not be added up.
+            bytesIn[grouped] =
+                    args.span()
+                            + FRAME_BYTES
+                            + (args.count() > 9 ? Decimal.length(args.count()) - 1 : 0)
+                            + (args.bytes(0) > 9 ? 1 : 0);
             bytesOut[grouped++] = replyBytes;
         }
     }
