@@ -47,6 +47,7 @@ status:
       planId: plan-abc
       planHash: abc
       reason: ""
+      caller: ""
       slotsPerSecondMax: 0
     status:
       state: RUNNING

@@ -29,10 +29,11 @@ public record Plan(
         String hash,
         long bytesToMove,
         @Nullable Metric metric) {
-    // Rough rates of atomic slot migration; docs/operations.md has the measurement.
+    // Rough rates of atomic slot migration on a small machine. ProgressMeter measures the real
+    // ones.
     private static final double SECONDS_PER_MOVE = 0.5;
-    private static final double KEYS_PER_SECOND = 200_000;
-    private static final double BYTES_PER_SECOND = 100e6;
+    private static final double KEYS_PER_SECOND = 50_000;
+    private static final double BYTES_PER_SECOND = 50e6;
 
     /// Copies the lists.
     public Plan {
