@@ -46,7 +46,8 @@ public final class MaintenanceService extends MaintenanceServiceGrpc.Maintenance
         Replies.unary(
                 observer,
                 () -> {
-                    requireNoReconciler("helm upgrade with a changed podAnnotations value");
+                    requireNoReconciler(
+                            "kubectl rollout restart statefulset -l app.kubernetes.io/instance=RELEASE");
                     return ChangeCalls.run(
                             changes,
                             request.getOptions(),

@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 /// Thread: polls on its own thread; any thread may read the result.
 public final class ClusterPoller implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterPoller.class);
+    private static final long STOP_SECONDS = 2;
     private static final long INTERVAL_SECONDS = 5;
 
     /// @param snapshot null when no node answered
@@ -89,5 +90,13 @@ public final class ClusterPoller implements AutoCloseable {
     @Override
     public void close() {
         timer.shutdownNow();
+        try {
+            // A poll writes files, and the next control plane may use the directory.
+            if (!timer.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("the last poll of the cluster did not stop in time");
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -22,7 +22,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -221,7 +220,7 @@ class MaintenanceWorkflowTest {
         }
         // Each control plane dies at the first record that it would write, or else just after it.
         // So both happen for every record.
-        var crashes = new AtomicInteger();
+        int runs = 0;
         Runnable crash =
                 () -> {
                     throw new FakeNodeClient.Crash();
@@ -231,7 +230,7 @@ class MaintenanceWorkflowTest {
             assertThatThrownBy(() -> start(harness, plan)).isInstanceOf(FakeNodeClient.Crash.class);
         }
         do {
-            boolean before = crashes.getAndIncrement() % 2 == 0;
+            boolean before = runs++ % 2 == 0;
             try (var harness =
                     new Harness(
                             temp,
@@ -250,7 +249,7 @@ class MaintenanceWorkflowTest {
         } while (!status.state().ended());
 
         assertThat(status.state()).as("%s", status).isEqualTo(Workflow.State.SUCCEEDED);
-        assertThat(crashes.get() - 1).isEqualTo(2 * (status.plan().steps().size() + 1));
+        assertThat(runs - 1).isEqualTo(2 * (status.plan().steps().size() + 1));
         assertThat(cluster.verify()).isEmpty();
         assertThat(cluster.nodes.values())
                 .filteredOn(node -> !node.slots.isEmpty())
