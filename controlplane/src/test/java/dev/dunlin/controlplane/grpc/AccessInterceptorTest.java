@@ -229,17 +229,21 @@ class AccessInterceptorTest {
                 .build();
     }
 
+    /// {@return OK as soon as there is an answer, because a watch has no end}
     private static Status.Code call(Channel channel, String method) {
+        var call =
+                channel.newCall(
+                        descriptor(method),
+                        CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES));
         try {
             var _ =
-                    ClientCalls.blockingUnaryCall(
-                            channel,
-                            descriptor(method),
-                            CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES),
-                            Empty.getDefaultInstance());
+                    ClientCalls.blockingServerStreamingCall(call, Empty.getDefaultInstance())
+                            .hasNext();
             return Status.Code.OK;
         } catch (StatusRuntimeException e) {
             return e.getStatus().getCode();
+        } finally {
+            call.cancel("the test has its answer", null);
         }
     }
 }
