@@ -46,6 +46,7 @@
     <jedis.version>7.1.0</jedis.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.0</jspecify.version>
+    <hash4j.version>0.31.0</hash4j.version>
     <junit.version>6.1.3</junit.version>
     <lettuce.version>7.1.0.RELEASE</lettuce.version>
     <logback.version>1.5.21</logback.version>
@@ -158,6 +159,11 @@
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
         <version>${logback.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.dynatrace.hash4j</groupId>
+        <artifactId>hash4j</artifactId>
+        <version>${hash4j.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jctools</groupId>

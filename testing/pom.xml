@@ -63,6 +63,7 @@
               <artifactSet>
                 <includes>
                   <include>dev.dunlin:*</include>
+                  <include>com.dynatrace.hash4j:*</include>
                   <include>io.netty:*</include>
                   <include>io.prometheus:*</include>
                 </includes>
@@ -76,6 +77,7 @@
                   <excludes>
                     <!-- One of the services would replace the application's Logback configuration. -->
                     <exclude>META-INF/services/**</exclude>
+                    <exclude>module-info.class</exclude>
                     <exclude>META-INF/native*/**</exclude>
                     <exclude>META-INF/versions/**</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
@@ -97,6 +99,10 @@
                 <relocation>
                   <pattern>dev.dunlin.node</pattern>
                   <shadedPattern>dev.dunlin.shaded.node</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.dynatrace.hash4j</pattern>
+                  <shadedPattern>dev.dunlin.shaded.hash4j</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>io.netty</pattern>

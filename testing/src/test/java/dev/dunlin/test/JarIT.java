@@ -35,6 +35,7 @@ class JarIT {
             dunlin.primaryOf("key")
                     .run(
                             "EVAL \"redis.call('command', 'docs', 'get') return redis.call('set', 'key', cjson.encode({1}))\" 0");
+            dunlin.primaryOf("key").run("SET key v IFDNE 0000000000000000");
             dunlin.awaitReady();
             System.out.println("served; noUnsafe=" + System.getProperty("io.netty.noUnsafe"));
             System.exit(0);

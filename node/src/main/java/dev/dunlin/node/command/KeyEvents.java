@@ -65,7 +65,7 @@ final class KeyEvents {
         commands("incrby", "incr decr decrby");
         commands("setbit", "bitfield");
         commands("pfadd", "pfmerge");
-        commands(DELETED, "getdel unlink delifeq");
+        commands(DELETED, "getdel unlink delifeq delex");
         commands("expire", "pexpire expireat pexpireat getex");
         commands("lpush", "lpushx");
         commands("rpush", "rpushx");

@@ -384,6 +384,15 @@ public final class ReplyWriter {
         crlf();
     }
 
+    /// A number that is already text: a double in RESP3, a bulk string in RESP2.
+    public void number(byte[] text) {
+        if (resp3) {
+            line(',', text);
+        } else {
+            bulk(text);
+        }
+    }
+
     /// A text with a format (three letters) in RESP3, a bulk string in RESP2.
     public void verbatim(String format, byte[] text) {
         if (!resp3) {

@@ -1,58 +1,92 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.string;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.support.ExpiryTime;
 import dev.dunlin.node.keyspace.Database;
+import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.node.value.string.StringDigest;
+import java.util.List;
 
-/// DELIFEQ and MSETEX of later servers: deletes or sets strings under a condition.
+/// DELEX, DELIFEQ and MSETEX delete or set keys under a condition. DIGEST returns the digest for such a condition.
 ///
 /// Thread: handlers run on the node's loop and never block.
 final class ConditionCommands {
-    private static final byte[] SET = "SET".getBytes(UTF_8);
-    private static final byte[] PXAT = "PXAT".getBytes(UTF_8);
-    private static final byte[] KEEPTTL = "KEEPTTL".getBytes(UTF_8);
-    private static final RespError BAD_COUNT =
-            RespError.of("ERR invalid numkeys value or out of range");
+    private static final RespError BAD_COUNT = RespError.of("ERR invalid numkeys value");
+    private static final RespError FEW_PAIRS = RespError.of("ERR wrong number of key-value pairs");
+
+    private static final RespError NOT_A_STRING =
+            RespError.of("ERR Key should be of string type if conditions are specified");
+    private static final RespError BAD_CONDITION =
+            RespError.of("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
 
     private ConditionCommands() {}
 
-    /// {@return whether a string entry has exactly the value in this argument}
-    static boolean equals(CommandContext ctx, int ref, Args args, int argument) {
+    static void digest(CommandContext ctx, Args args, ReplyWriter reply) {
+        int ref = ctx.readString(args, 1);
+        if (ref == CommandContext.MISSING) {
+            reply.nil();
+            return;
+        }
         long entry = ctx.entry(ref);
-        return Entry.valueBytes(entry) == args.bytes(argument)
-                && Memory.equal(Entry.value(entry), args.address(argument), args.bytes(argument));
+        reply.bulk(StringDigest.of(Entry.value(entry), Entry.valueBytes(entry)));
     }
 
     static void delifeq(CommandContext ctx, Args args, ReplyWriter reply) {
-        int ref = ctx.writeString(args, 1);
-        if (ref == CommandContext.MISSING || !equals(ctx, ref, args, 2)) {
-            reply.integer(0);
+        int ref = ctx.write(args, 1);
+        deleteIf(Comparison.IFEQ.holds(ctx, ref, args, 2), ctx, args, ref, reply);
+    }
+
+    /// {@return the key's flags for a DELEX with these arguments}
+    static List<String> delexKeyFlags(Args args) {
+        return List.of(
+                args.count() > 2 && Comparison.named(args, 2) != null ? "RW" : "RM", "delete");
+    }
+
+    /// `DELEX key [IFEQ value | IFNE value | IFDEQ digest | IFDNE digest]`
+    static void delex(CommandContext ctx, Args args, ReplyWriter reply) {
+        if (args.count() != 2 && args.count() != 4) {
+            throw new CommandException(RespError.wrongArity("delex"));
+        }
+        int ref = ctx.write(args, 1);
+        if (ref == CommandContext.MISSING || args.count() == 2) {
+            deleteIf(ref != CommandContext.MISSING, ctx, args, ref, reply);
             return;
         }
-        ctx.delete(args, 1, ref);
-        if (ctx.effects().listening()) {
-            ctx.effects().instead(CommandContext.DEL, args.copy(1));
+        if (!ValueKind.isString(Entry.kind(ctx.entry(ref)))) {
+            throw new CommandException(NOT_A_STRING);
         }
-        reply.integer(1);
+        Comparison comparison = Comparison.named(args, 2);
+        if (comparison == null) {
+            throw new CommandException(BAD_CONDITION);
+        }
+        deleteIf(comparison.holds(ctx, ref, args, 3), ctx, args, ref, reply);
+    }
+
+    private static void deleteIf(
+            boolean holds, CommandContext ctx, Args args, int ref, ReplyWriter reply) {
+        if (holds) {
+            ctx.delete(args, 1, ref);
+            if (ctx.effects().listening()) {
+                ctx.effects().instead(CommandContext.DEL, args.copy(1));
+            }
+        }
+        reply.integer(holds);
     }
 
     /// `MSETEX count key value [key value ...] [NX | XX] [EX seconds | ... | KEEPTTL]`
     static void msetex(CommandContext ctx, Args args, ReplyWriter reply) {
         long count = args.longAt(1, BAD_COUNT);
-        if (count < 1 || count > Integer.MAX_VALUE / 2) {
+        if (count < 1 || count > Integer.MAX_VALUE) {
             throw new CommandException(BAD_COUNT);
         }
         if (args.count() - 2 < 2 * count) {
-            throw new CommandException(RespError.SYNTAX);
+            throw new CommandException(FEW_PAIRS);
         }
         int end = 2 + 2 * (int) count;
         boolean onlyNew = false;
@@ -69,7 +103,10 @@ final class ConditionCommands {
             } else if (i + 1 < args.count()
                     && !keepExpiry
                     && ExpiryTime.isUnit(args, i)
-                    && (unit == 0 || ExpiryTime.sameUnit(args, unit, i))) {
+                    && (unit == 0
+                            || ExpiryTime.sameUnit(args, unit, i)
+                            || ctx.client().fromPrimary())) {
+                // Redis 8.8 and Valkey 9.1 send `EX 1 EX 2` to replicas as `EX 1 PXAT ms`.
                 unit = i++;
             } else {
                 throw new CommandException(RespError.SYNTAX);
@@ -96,23 +133,9 @@ final class ConditionCommands {
                     expireAtMs,
                     keepExpiry);
             if (ctx.effects().listening()) {
-                log(ctx, args, i, expireAtMs, keepExpiry);
+                Strings.log(ctx, args.copy(i), args.copy(i + 1), expireAtMs, keepExpiry);
             }
         }
         reply.integer(1);
-    }
-
-    /// Logs that a key was set to the value in the next argument, in words that older replicas understand too.
-    static void log(CommandContext ctx, Args args, int key, long expireAtMs, boolean keepExpiry) {
-        byte[] name = args.copy(key);
-        byte[] value = args.copy(key + 1);
-        if (keepExpiry) {
-            ctx.effects().instead(SET, name, value, KEEPTTL);
-        } else if (expireAtMs == Database.NO_EXPIRY) {
-            ctx.effects().instead(SET, name, value);
-        } else {
-            byte[] time = Long.toString(expireAtMs).getBytes(UTF_8);
-            ctx.effects().instead(SET, name, value, PXAT, time);
-        }
     }
 }

@@ -58,11 +58,7 @@ final class GetexCommand {
 
     private static void expireAt(CommandContext ctx, Args args, int ref, long expireAtMs) {
         if (expireAtMs <= ctx.unixMs() && ctx.services().mayExpire()) {
-            ctx.event("del");
-            ctx.delete(args, 1, ref);
-            if (ctx.effects().listening()) {
-                ctx.effects().instead(ctx.deletes().expiryWord(), args.copy(1));
-            }
+            expireNow(ctx, args, ref);
             return;
         }
         ctx.database().setExpiry(args.slot(1), ref, args.hash(1), expireAtMs);
@@ -70,6 +66,15 @@ final class GetexCommand {
         if (ctx.effects().listening()) {
             ctx.effects()
                     .instead(PEXPIREAT, args.copy(1), Long.toString(expireAtMs).getBytes(UTF_8));
+        }
+    }
+
+    /// Deletes the first argument's key, because it was given an expiry time in the past.
+    static void expireNow(CommandContext ctx, Args args, int ref) {
+        ctx.event("del");
+        ctx.delete(args, 1, ref);
+        if (ctx.effects().listening()) {
+            ctx.effects().instead(ctx.deletes().expiryWord(), args.copy(1));
         }
     }
 }

@@ -10,25 +10,27 @@ import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.List;
 
-/// SET with its options: `SET key value [NX|XX|IFEQ value] [GET] [EX s|PX ms|EXAT s|PXAT ms|KEEPTTL]`.
+/// SET with its options: `SET key value [NX|XX|IFEQ value|IFNE value|IFDEQ digest|IFDNE digest] [GET] [EX s|PX ms|EXAT s|PXAT ms|KEEPTTL]`.
 final class SetCommand {
     private static final int NX = 1;
     private static final int XX = 2;
     private static final int GET = 4;
     private static final int KEEPTTL = 8;
     private static final int EXPIRES = 16;
-    private static final int IFEQ = 32;
+    private static final int COMPARES = 32;
 
     private SetCommand() {}
 
     /// {@return the key's flags for a SET with these arguments}
     static List<String> keyFlags(Args args) {
+        boolean compares = false;
         for (int i = 3; i < args.count(); i++) {
             if (args.is(i, "get")) {
                 return List.of("RW", "access", "update");
             }
+            compares |= Comparison.named(args, i) != null;
         }
-        return List.of("OW", "update");
+        return List.of(compares ? "RW" : "OW", "update");
     }
 
     static void set(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -42,13 +44,10 @@ final class SetCommand {
         int comparison = 0;
         for (int i = 3; i < args.count(); i++) {
             boolean hasNext = i + 1 < args.count();
-            if (args.is(i, "nx") && (options & (XX | IFEQ)) == 0) {
+            if (args.is(i, "nx") && (options & XX) == 0) {
                 options |= NX;
-            } else if (args.is(i, "xx") && (options & (NX | IFEQ)) == 0) {
+            } else if (args.is(i, "xx") && (options & NX) == 0) {
                 options |= XX;
-            } else if (hasNext && args.is(i, "ifeq") && (options & (NX | XX | IFEQ)) == 0) {
-                options |= IFEQ;
-                comparison = ++i;
             } else if (args.is(i, "get")) {
                 options |= GET;
             } else if (args.is(i, "keepttl") && (options & EXPIRES) == 0) {
@@ -59,6 +58,9 @@ final class SetCommand {
                     && (unit == 0 || ExpiryTime.sameUnit(args, unit, i))) {
                 options |= EXPIRES;
                 unit = i++;
+            } else if (hasNext && (options & (NX | XX)) == 0 && isComparison(args, i, comparison)) {
+                options |= COMPARES;
+                comparison = i++;
             } else {
                 throw new CommandException(RespError.SYNTAX);
             }
@@ -72,6 +74,12 @@ final class SetCommand {
         setWithOptions(ctx, args, options, comparison, expireAtMs, reply);
     }
 
+    /// {@return whether the argument names a comparison, and no other one than the argument `before`, if that is not 0}
+    private static boolean isComparison(Args args, int argument, int before) {
+        Comparison named = Comparison.named(args, argument);
+        return named != null && (before == 0 || named == Comparison.named(args, before));
+    }
+
     private static void setWithOptions(
             CommandContext ctx,
             Args args,
@@ -81,18 +89,22 @@ final class SetCommand {
             ReplyWriter reply) {
         int ref = ctx.write(args, 1);
         if ((options & GET) != 0) {
-            if (ref == CommandContext.MISSING) {
+            ctx.requireString(ref);
+        }
+        // The comparison can fail, so it comes before the reply.
+        Comparison condition = comparison == 0 ? null : Comparison.named(args, comparison);
+        boolean exists = ref != CommandContext.MISSING;
+        boolean refused =
+                (options & (exists ? NX : XX)) != 0
+                        || (condition != null && !condition.holds(ctx, ref, args, comparison + 1));
+
+        if ((options & GET) != 0) {
+            if (!exists) {
                 ctx.listeners().emit("keymiss", args, 1);
             }
-            StringCommands.replyString(ctx, ctx.requireString(ref), reply);
+            StringCommands.replyString(ctx, ref, reply);
         }
-        boolean exists = ref != CommandContext.MISSING;
-        boolean differs =
-                (options & IFEQ) != 0
-                        && (!exists
-                                || !ConditionCommands.equals(
-                                        ctx, ctx.requireString(ref), args, comparison));
-        if (differs || (exists ? (options & NX) != 0 : (options & XX) != 0)) {
+        if (refused) {
             if ((options & GET) == 0) {
                 reply.nil();
             }
@@ -109,8 +121,8 @@ final class SetCommand {
 
     /// Rewrites the command for the log: with an absolute expiry time, and without GET.
     private static void rewrite(CommandContext ctx, Args args, int options, long expireAtMs) {
-        if ((options & (EXPIRES | IFEQ)) != 0) {
-            ConditionCommands.log(ctx, args, 1, expireAtMs, (options & KEEPTTL) != 0);
+        if ((options & (EXPIRES | COMPARES)) != 0) {
+            Strings.log(ctx, args.copy(1), args.copy(2), expireAtMs, (options & KEEPTTL) != 0);
         } else if ((options & GET) != 0) {
             byte[][] without = new byte[args.count()][];
             int count = 0;

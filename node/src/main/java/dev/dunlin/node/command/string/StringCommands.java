@@ -7,14 +7,12 @@ import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.ExpiryTime;
 import dev.dunlin.node.keyspace.Database;
@@ -30,9 +28,6 @@ import java.util.List;
 ///
 /// Thread: handlers run on the node's loop and never block.
 public final class StringCommands {
-    static final byte[] SET = "SET".getBytes(UTF_8);
-    private static final byte[] PXAT = "PXAT".getBytes(UTF_8);
-    private static final byte[] KEEPTTL = "KEEPTTL".getBytes(UTF_8);
 
     /// {@return the family's rows, fresh for each node because a row counts its calls}
     // spotless:off
@@ -55,6 +50,11 @@ public final class StringCommands {
         command("psetex",    4,   KeySpec.first("OW", "update"),             StringCommands::psetex, "string", WRITE, DENYOOM),
         command("msetex",      -4,   KeySpec.numberedPairs(1, "OW", "update"),       ConditionCommands::msetex,        "string", WRITE, DENYOOM, MOVABLEKEYS),
         command("delifeq",      3,   KeySpec.first("RM", "delete"),                  ConditionCommands::delifeq,       "string", WRITE, FAST),
+        command("delex",    -2,   KeySpec.first("RW", "delete", "variable_flags"),
+                                                                             ConditionCommands::delex, "string", WRITE, FAST)
+                                                                                 .withKeyFlags(ConditionCommands::delexKeyFlags),
+        command("digest",    2,   KeySpec.first("RO", "access"),             ConditionCommands::digest, "string", READONLY, FAST),
+        command("increx",   -2,   KeySpec.first("RW", "access", "update"),   IncrexCommand::increx,  "string", WRITE, DENYOOM, FAST),
         command("msetnx",   -3,   KeySpec.everyOther("OW", "insert"),        StringCommands::msetnx, "string", WRITE, DENYOOM),
         command("getset",    3,   KeySpec.first("RW", "access", "update"),   StringCommands::getset, "string", WRITE, DENYOOM, FAST),
         command("getdel",    2,   KeySpec.first("RW", "access", "delete"),   StringCommands::getdel, "string", WRITE, FAST),
@@ -143,13 +143,7 @@ public final class StringCommands {
         set(ctx, args, 1, 3, expireAtMs);
         reply.ok();
         if (ctx.effects().listening()) {
-            ctx.effects()
-                    .instead(
-                            SET,
-                            args.copy(1),
-                            args.copy(3),
-                            PXAT,
-                            Long.toString(expireAtMs).getBytes(UTF_8));
+            Strings.log(ctx, args.copy(1), args.copy(3), expireAtMs, false);
         }
     }
 
@@ -157,7 +151,7 @@ public final class StringCommands {
         replyString(ctx, ctx.readString(args, 1), reply);
         set(ctx, args, 1, 2, Database.NO_EXPIRY);
         if (ctx.effects().listening()) {
-            ctx.effects().instead(SET, args.copy(1), args.copy(2));
+            Strings.log(ctx, args.copy(1), args.copy(2), Database.NO_EXPIRY, false);
         }
     }
 
@@ -200,38 +194,12 @@ public final class StringCommands {
 
     private static void add(CommandContext ctx, Args args, long by, ReplyWriter reply) {
         int ref = ctx.writeString(args, 1);
-        long old = 0;
-        if (ref != CommandContext.MISSING) {
-            long value = Entry.value(ctx.entry(ref));
-            int bytes = Entry.valueBytes(ctx.entry(ref));
-            if (!Decimal.isLong(value, bytes)) {
-                throw new CommandException(RespError.NOT_AN_INTEGER);
-            }
-            old = Decimal.parseLong(value, bytes);
-        }
+        long old = Strings.integer(ctx, ref);
         long sum = old + by;
         if (((old ^ sum) & (by ^ sum)) < 0) {
             throw new CommandException(RespError.OVERFLOW);
         }
-        int bytes = Decimal.length(sum);
-        int slot = args.slot(1);
-        long hash = args.hash(1);
-        if (ref == CommandContext.MISSING) {
-            ref =
-                    ctx.database()
-                            .insert(
-                                    slot,
-                                    args.address(1),
-                                    args.bytes(1),
-                                    hash,
-                                    ValueKind.STRING,
-                                    bytes,
-                                    Database.NO_EXPIRY);
-        } else {
-            ref = ctx.database().resizeValue(slot, ref, hash, bytes);
-        }
-        // Whatever its encoding was, the value is an integer from here on.
-        Entry.kind(ctx.entry(ref), ValueKind.STRING);
+        ref = Strings.resizeNumber(ctx, args, ref, Decimal.length(sum));
         Decimal.write(Entry.value(ctx.entry(ref)), sum);
         ctx.changed(args, 1);
         reply.integer(sum);
@@ -239,15 +207,9 @@ public final class StringCommands {
 
     private static void incrByFloat(CommandContext ctx, Args args, ReplyWriter reply) {
         int ref = ctx.writeString(args, 1);
-        LongDouble old =
-                ref == CommandContext.MISSING
-                        ? LongDouble.ZERO
-                        : LongDouble.parse(
-                                HeapRoom.copy(
-                                        Entry.value(ctx.entry(ref)),
-                                        Entry.valueBytes(ctx.entry(ref))));
+        LongDouble old = Strings.number(ctx, ref);
         LongDouble by = LongDouble.parse(args.copy(2));
-        if (old == null || by == null) {
+        if (by == null) {
             throw new CommandException(RespError.NOT_A_FLOAT);
         }
         LongDouble sum = old.plus(by);
@@ -255,28 +217,12 @@ public final class StringCommands {
             throw new CommandException(RespError.NAN_OR_INFINITY);
         }
         byte[] text = sum.text();
-        int slot = args.slot(1);
-        long hash = args.hash(1);
-        if (ref == CommandContext.MISSING) {
-            ref =
-                    ctx.database()
-                            .insert(
-                                    slot,
-                                    args.address(1),
-                                    args.bytes(1),
-                                    hash,
-                                    ValueKind.STRING,
-                                    text.length,
-                                    Database.NO_EXPIRY);
-        } else {
-            ref = ctx.database().resizeValue(slot, ref, hash, text.length);
-        }
-        Entry.kind(ctx.entry(ref), ValueKind.STRING);
+        ref = Strings.resizeNumber(ctx, args, ref, text.length);
         Memory.copyIn(text, 0, Entry.value(ctx.entry(ref)), text.length);
         ctx.changed(args, 1);
         reply.bulk(text);
         if (ctx.effects().listening()) {
-            ctx.effects().instead(SET, args.copy(1), text, KEEPTTL);
+            Strings.log(ctx, args.copy(1), text, Database.NO_EXPIRY, true);
         }
     }
 

@@ -2,17 +2,90 @@
 package dev.dunlin.node.command.string;
 
 import static dev.dunlin.node.command.CommandContext.MISSING;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
+import dev.dunlin.node.resp.Decimal;
+import dev.dunlin.node.resp.RespError;
+import dev.dunlin.node.value.string.LongDouble;
 
-/// Stores string values.
+/// Reads, stores and logs string values.
 final class Strings {
+    private static final byte[] SET = "SET".getBytes(UTF_8);
+    private static final byte[] PXAT = "PXAT".getBytes(UTF_8);
+    private static final byte[] KEEPTTL = "KEEPTTL".getBytes(UTF_8);
+
     private Strings() {}
+
+    /// Logs that a key was set, as a SET that older replicas understand too.
+    static void log(
+            CommandContext ctx, byte[] key, byte[] value, long expireAtMs, boolean keepExpiry) {
+        if (keepExpiry) {
+            ctx.effects().instead(SET, key, value, KEEPTTL);
+        } else if (expireAtMs == Database.NO_EXPIRY) {
+            ctx.effects().instead(SET, key, value);
+        } else {
+            ctx.effects().instead(SET, key, value, PXAT, Long.toString(expireAtMs).getBytes(UTF_8));
+        }
+    }
+
+    /// {@return the integer in a string entry, 0 for [CommandContext#MISSING]}
+    static long integer(CommandContext ctx, int ref) {
+        if (ref == MISSING) {
+            return 0;
+        }
+        long value = Entry.value(ctx.entry(ref));
+        int bytes = Entry.valueBytes(ctx.entry(ref));
+        if (!Decimal.isLong(value, bytes)) {
+            throw new CommandException(RespError.NOT_AN_INTEGER);
+        }
+        return Decimal.parseLong(value, bytes);
+    }
+
+    /// {@return the number in a string entry, 0 for [CommandContext#MISSING]}
+    static LongDouble number(CommandContext ctx, int ref) {
+        if (ref == MISSING) {
+            return LongDouble.ZERO;
+        }
+        long entry = ctx.entry(ref);
+        LongDouble number =
+                LongDouble.parse(HeapRoom.copy(Entry.value(entry), Entry.valueBytes(entry)));
+        if (number == null) {
+            throw new CommandException(RespError.NOT_A_FLOAT);
+        }
+        return number;
+    }
+
+    /// Makes room for a number under the first argument's key, which keeps its TTL. The caller writes the digits.
+    ///
+    /// @param ref a string entry, or [CommandContext#MISSING]
+    /// @return the entry
+    static int resizeNumber(CommandContext ctx, Args args, int ref, int bytes) {
+        int slot = args.slot(1);
+        long hash = args.hash(1);
+        int target =
+                ref == MISSING
+                        ? ctx.database()
+                                .insert(
+                                        slot,
+                                        args.address(1),
+                                        args.bytes(1),
+                                        hash,
+                                        ValueKind.STRING,
+                                        bytes,
+                                        Database.NO_EXPIRY)
+                        : ctx.database().resizeValue(slot, ref, hash, bytes);
+        // Whatever its encoding was, the value is a number from here on.
+        Entry.kind(ctx.entry(target), ValueKind.STRING);
+        return target;
+    }
 
     /// Sets a key to a string value. This replaces an old value of any type, and its expiry unless `keepExpiry`.
     ///

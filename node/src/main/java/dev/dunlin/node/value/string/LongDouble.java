@@ -29,6 +29,13 @@ public record LongDouble(BigInteger significand, int exponent, int infinity) {
     private static final int EXPONENT_MIN = -16445;
     private static final int EXPONENT_MAX = 16384 - SIGNIFICAND_BITS;
 
+    /// The largest finite number.
+    public static final LongDouble MAX =
+            new LongDouble(
+                    BigInteger.ONE.shiftLeft(SIGNIFICAND_BITS).subtract(BigInteger.ONE),
+                    EXPONENT_MAX,
+                    0);
+
     /// The longest text that Redis accepts.
     private static final int TEXT_BYTES_MAX = 5 * 1024 - 1;
 
@@ -146,6 +153,19 @@ public record LongDouble(BigInteger significand, int exponent, int infinity) {
 
     public boolean isInfinite() {
         return Math.abs(infinity) == 1;
+    }
+
+    /// {@return the number with the other sign}
+    public LongDouble negate() {
+        return isInfinite()
+                ? infinite(infinity > 0)
+                : new LongDouble(significand.negate(), exponent, infinity);
+    }
+
+    /// {@return whether this is the greater number; false if either is NaN}
+    public boolean isGreaterThan(LongDouble other) {
+        LongDouble difference = plus(other.negate());
+        return difference.infinity == 1 || difference.significand.signum() > 0;
     }
 
     /// {@return the sum, rounded}
