@@ -10,19 +10,20 @@ import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The arguments `FIELDS n field ...` at the end of a command, the expiry times that go with them, and the
+/// The arguments `FIELDS n field ...` of a command, the expiry times that go with them, and the
 /// commands that are logged for them.
 ///
 /// @param first index of the first field in the arguments
 /// @param count number of fields
-record FieldArgs(int first, int count) {
+/// @param end index of the argument after the last field or value
+record FieldArgs(int first, int count, int end) {
     /// The latest expiry time of a field, as Unix time in milliseconds. Redis stores such times in 48 bits
     /// and keeps two of them in reserve.
     private static final long TIME_MAX_MS = (1L << 46) - 1;
 
     private static final RespError MISSING =
             RespError.of("ERR Mandatory argument FIELDS is missing or not at the right position");
-    static final RespError NOT_POSITIVE =
+    private static final RespError NOT_POSITIVE =
             RespError.of("ERR Number of fields must be a positive integer");
     private static final RespError MISMATCH =
             RespError.of("ERR The `numfields` parameter must match the number of arguments");
@@ -31,23 +32,19 @@ record FieldArgs(int first, int count) {
 
     private static final byte[] FIELDS = "FIELDS".getBytes(UTF_8);
 
-    /// @param at index of the argument that must be `FIELDS`
-    /// @param badCount the error for a count that is not a positive integer
-    static FieldArgs parse(Args args, int at, RespError badCount) {
-        if (at >= args.count() || !args.is(at, "fields")) {
+    /// Reads the fields of a command that has no options: they follow the key and end the command.
+    static FieldArgs afterKey(Args args) {
+        if (!args.is(2, "fields")) {
             throw new CommandException(MISSING);
         }
-        if (at + 1 >= args.count()) {
-            throw new CommandException(badCount);
-        }
-        long count = args.longAt(at + 1, badCount);
+        long count = args.longAt(3, NOT_POSITIVE);
         if (count < 1) {
-            throw new CommandException(badCount);
+            throw new CommandException(NOT_POSITIVE);
         }
-        if (count != args.count() - at - 2) {
+        if (count != args.count() - 4) {
             throw new CommandException(MISMATCH);
         }
-        return new FieldArgs(at + 2, (int) count);
+        return new FieldArgs(4, (int) count, args.count());
     }
 
     /// {@return Unix time in milliseconds}

@@ -11,9 +11,7 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.KeySpec;
-import dev.dunlin.node.command.support.ExpiryTime;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.collection.HashValue;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
@@ -24,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: handlers run on the node's loop and never block.
 public final class HashExpiryCommands {
-    private static final RespError COUNT_NOT_POSITIVE =
-            RespError.of("ERR Parameter `numFields` should be greater than 0");
-
     private static final long NO_FIELD = -2;
     private static final long NO_EXPIRY = -1;
     private static final long NOT_MET = 0;
@@ -54,7 +49,7 @@ public final class HashExpiryCommands {
     private HashExpiryCommands() {}
 
     /// When a field's expiry time may be changed. A field without one counts as one that never expires.
-    private enum Condition {
+    enum Condition {
         ALWAYS,
         NX,
         XX,
@@ -106,16 +101,17 @@ public final class HashExpiryCommands {
             ReplyWriter reply) {
         HashValue hash = Hashes.write(ctx, args, 1);
         long atMs = FieldArgs.time(args, 2, seconds, baseMs, command);
-        Condition condition = Condition.of(args, 3);
-        FieldArgs fields =
-                FieldArgs.parse(args, condition == Condition.ALWAYS ? 3 : 4, COUNT_NOT_POSITIVE);
+        FieldOptions options = FieldOptions.ofHexpire(ctx, args);
+        Condition condition =
+                options.condition == 0 ? Condition.ALWAYS : Condition.of(args, options.condition);
+        FieldArgs fields = options.fields();
         reply.array(fields.count());
         if (hash == null) {
             replyAll(NO_FIELD, fields, reply);
             return;
         }
         var changes = new FieldChanges(ctx, args, hash);
-        for (int i = fields.first(); i < args.count(); i++) {
+        for (int i = fields.first(); i < fields.end(); i++) {
             if (!hash.find(args.address(i), args.bytes(i))) {
                 reply.integer(NO_FIELD);
             } else if (!condition.allows(hash.timeMs(), atMs)) {
@@ -135,14 +131,14 @@ public final class HashExpiryCommands {
 
     private static void hpersist(CommandContext ctx, Args args, ReplyWriter reply) {
         HashValue hash = Hashes.write(ctx, args, 1);
-        FieldArgs fields = FieldArgs.parse(args, 2, FieldArgs.NOT_POSITIVE);
+        FieldArgs fields = FieldArgs.afterKey(args);
         reply.array(fields.count());
         if (hash == null) {
             replyAll(NO_FIELD, fields, reply);
             return;
         }
         var changes = new FieldChanges(ctx, args, hash);
-        for (int i = fields.first(); i < args.count(); i++) {
+        for (int i = fields.first(); i < fields.end(); i++) {
             if (!hash.find(args.address(i), args.bytes(i))) {
                 reply.integer(NO_FIELD);
             } else if (hash.timeMs() == HashValue.NO_TIME) {
@@ -177,13 +173,13 @@ public final class HashExpiryCommands {
     private static void times(
             CommandContext ctx, Args args, LongUnaryOperator shown, ReplyWriter reply) {
         HashValue hash = Hashes.read(ctx, args, 1);
-        FieldArgs fields = FieldArgs.parse(args, 2, FieldArgs.NOT_POSITIVE);
+        FieldArgs fields = FieldArgs.afterKey(args);
         reply.array(fields.count());
         if (hash == null) {
             replyAll(NO_FIELD, fields, reply);
             return;
         }
-        for (int i = fields.first(); i < args.count(); i++) {
+        for (int i = fields.first(); i < fields.end(); i++) {
             if (!hash.find(args.address(i), args.bytes(i))) {
                 reply.integer(NO_FIELD);
             } else if (hash.timeMs() == HashValue.NO_TIME) {
@@ -196,40 +192,37 @@ public final class HashExpiryCommands {
 
     private static void hgetex(CommandContext ctx, Args args, ReplyWriter reply) {
         HashValue hash = Hashes.write(ctx, args, 1);
-        boolean timed = ExpiryTime.isUnit(args, 2);
-        boolean persist = args.is(2, "persist");
-        long atMs = timed ? FieldArgs.time(ctx, args, 2, "hgetex") : HashValue.NO_TIME;
-        FieldArgs fields =
-                FieldArgs.parse(args, timed ? 4 : persist ? 3 : 2, FieldArgs.NOT_POSITIVE);
+        FieldOptions options = FieldOptions.ofHgetex(ctx, args);
+        FieldArgs fields = options.fields();
         reply.array(fields.count());
         if (hash == null) {
             replyNil(fields, reply);
             return;
         }
         var changes = new FieldChanges(ctx, args, hash);
-        for (int i = fields.first(); i < args.count(); i++) {
+        for (int i = fields.first(); i < fields.end(); i++) {
             if (!replyValue(hash, args, i, reply)) {
                 continue;
             }
-            if (timed) {
-                changes.expire(i, atMs);
-            } else if (persist && hash.timeMs() != HashValue.NO_TIME) {
+            if (options.timed) {
+                changes.expire(i, options.atMs);
+            } else if (options.keepsOrPersists && hash.timeMs() != HashValue.NO_TIME) {
                 changes.persist(i);
             }
         }
-        changes.end(atMs);
+        changes.end(options.atMs);
     }
 
     private static void hgetdel(CommandContext ctx, Args args, ReplyWriter reply) {
         HashValue hash = Hashes.write(ctx, args, 1);
-        FieldArgs fields = FieldArgs.parse(args, 2, FieldArgs.NOT_POSITIVE);
+        FieldArgs fields = FieldArgs.afterKey(args);
         reply.array(fields.count());
         if (hash == null) {
             replyNil(fields, reply);
             return;
         }
         var changes = new FieldChanges(ctx, args, hash);
-        for (int i = fields.first(); i < args.count(); i++) {
+        for (int i = fields.first(); i < fields.end(); i++) {
             if (replyValue(hash, args, i, reply)) {
                 changes.delete(i);
             }
