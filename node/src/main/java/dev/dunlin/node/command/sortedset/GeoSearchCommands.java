@@ -6,17 +6,18 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.support.WorkLimit;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.collection.SortedSetBuilder;
 import dev.dunlin.node.value.collection.SortedSetValue;
-import dev.dunlin.node.value.geo.GeoShape;
+import dev.dunlin.node.value.geo.GeoArea;
 import dev.dunlin.node.value.geo.Geohash;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// GEOSEARCH, GEORADIUS and their variants: places in a circle or a box.
+/// GEOSEARCH, GEORADIUS and their variants: places in a circle, a box or a polygon.
 ///
 /// Thread: handlers run on the node's loop and never block.
 final class GeoSearchCommands {
@@ -75,7 +76,7 @@ final class GeoSearchCommands {
                             return (long) set.score();
                         },
                         set != null);
-        List<Place> places = set == null ? List.of() : search(set, request);
+        List<Place> places = set == null ? List.of() : search(ctx, set, request);
         if (request.storeKey() == GeoSearchRequest.NO_KEY) {
             reply(reply, request, places);
         } else {
@@ -98,14 +99,18 @@ final class GeoSearchCommands {
         }
     }
 
-    private static List<Place> search(SortedSetValue set, GeoSearchRequest request) {
+    private static List<Place> search(
+            CommandContext ctx, SortedSetValue set, GeoSearchRequest request) {
         List<Place> found = new ArrayList<>();
-        GeoShape shape = request.shape();
+        GeoArea area = request.area();
         var room = new HeapRoom();
         long enough = request.any() ? request.count() : Long.MAX_VALUE;
-        shape.forEachRange((from, to) -> {
+        area.forEachRange((from, to) -> {
             int first = set.rankOfScore((double) from, false);
             int last = set.rankOfScore((double) to, false);
+            if (area.stepsPerPlace() > 1) {
+                WorkLimit.requireSteps(ctx, (double) (last - first) * area.stepsPerPlace());
+            }
             for (int rank = first; rank < last && found.size() < enough; rank += CHUNK) {
                 set.forEach(
                         rank,
@@ -113,7 +118,7 @@ final class GeoSearchCommands {
                         false,
                         element -> {
                             if (found.size() < enough) {
-                                addIfInside(shape, element, found, room);
+                                addIfInside(area, element, found, room);
                             }
                         });
             }
@@ -132,12 +137,12 @@ final class GeoSearchCommands {
     }
 
     private static void addIfInside(
-            GeoShape shape, SortedSetValue element, List<Place> found, HeapRoom room) {
+            GeoArea area, SortedSetValue element, List<Place> found, HeapRoom room) {
         long bits = (long) element.score();
         double longitude = Geohash.longitude(bits, Geohash.STEPS);
         double latitude = Geohash.latitude(bits, Geohash.STEPS);
-        double distance = shape.distance(longitude, latitude);
-        if (distance != GeoShape.OUTSIDE) {
+        double distance = area.distance(longitude, latitude);
+        if (distance != GeoArea.OUTSIDE) {
             found.add(
                     new Place(
                             room.keep(

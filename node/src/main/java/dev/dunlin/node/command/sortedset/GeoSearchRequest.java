@@ -4,10 +4,14 @@ package dev.dunlin.node.command.sortedset;
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.node.value.geo.GeoArea;
+import dev.dunlin.node.value.geo.GeoPolygon;
 import dev.dunlin.node.value.geo.GeoShape;
 import dev.dunlin.node.value.geo.Geohash;
 import java.util.function.IntToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The parsed arguments of GEOSEARCH, GEORADIUS or one of their variants.
 final class GeoSearchRequest {
@@ -23,6 +27,10 @@ final class GeoSearchRequest {
     private static final RespError NO_COUNT = RespError.of("ERR COUNT must be > 0");
     private static final RespError ANY_WITHOUT_COUNT =
             RespError.of("ERR the ANY argument requires COUNT argument");
+
+    private static final RespError BAD_VERTICES = RespError.of("ERR invalid number of vertices");
+    private static final RespError FEW_VERTICES =
+            RespError.of("ERR GEOSEARCH BYPOLYGON must have at least 3 vertices");
 
     /// Which command it is, because each takes different arguments.
     enum Form {
@@ -63,6 +71,7 @@ final class GeoSearchRequest {
     private boolean fromPlace;
     private boolean byRadius;
     private boolean byBox;
+    private @Nullable GeoPolygon polygon;
 
     private boolean withDistance;
     private boolean withHash;
@@ -110,8 +119,10 @@ final class GeoSearchRequest {
         }
     }
 
-    GeoShape shape() {
-        return new GeoShape(longitude, latitude, circle, width * unit, height * unit);
+    GeoArea area() {
+        return polygon != null
+                ? polygon
+                : new GeoShape(longitude, latitude, circle, width * unit, height * unit);
     }
 
     /// {@return the length in metres of the unit for distances in the reply}
@@ -193,6 +204,15 @@ final class GeoSearchRequest {
     }
 
     private int readShape(int at, int behind) {
+        if (args.is(at, "bypolygon")
+                && behind >= 2
+                && !(fromMember || fromPlace || byRadius || byBox)) {
+            return readPolygon(at + 1);
+        }
+        if (polygon != null) {
+            throw new CommandException(RespError.SYNTAX);
+        }
+
         if (args.is(at, "frommember") && behind >= 1 && !fromPlace) {
             readMember(at + 1);
             fromMember = true;
@@ -214,6 +234,24 @@ final class GeoSearchRequest {
             return 4;
         }
         throw new CommandException(RespError.SYNTAX);
+    }
+
+    private int readPolygon(int argument) {
+        long vertices = args.longAt(argument, BAD_VERTICES);
+        CommandException.check(vertices == (int) vertices, BAD_VERTICES);
+        if (vertices < 3 || vertices > (args.count() - argument - 1) / 2) {
+            throw new CommandException(FEW_VERTICES);
+        }
+        HeapRoom.require(2 * Double.BYTES * vertices);
+        var longitudes = new double[(int) vertices];
+        var latitudes = new double[(int) vertices];
+        for (int i = 0; i < vertices; i++) {
+            readPlace(argument + 1 + 2 * i);
+            longitudes[i] = longitude;
+            latitudes[i] = latitude;
+        }
+        polygon = new GeoPolygon(longitudes, latitudes);
+        return 2 + 2 * longitudes.length;
     }
 
     private void readPlace(int argument) {
@@ -260,10 +298,10 @@ final class GeoSearchRequest {
                                     + " is not compatible with WITHDIST, WITHHASH and WITHCOORD"
                                     + " options"));
         }
-        if (form.isSearch() && !fromMember && !fromPlace) {
+        if (form.isSearch() && polygon == null && !fromMember && !fromPlace) {
             throw exactlyOne("FROMMEMBER or FROMLONLAT");
         }
-        if (form.isSearch() && !byRadius && !byBox) {
+        if (form.isSearch() && polygon == null && !byRadius && !byBox) {
             throw exactlyOne("BYRADIUS and BYBOX");
         }
         if (any && count == 0) {

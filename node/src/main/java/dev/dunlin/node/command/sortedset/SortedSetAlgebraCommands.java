@@ -55,9 +55,21 @@ final class SortedSetAlgebraCommands {
             double of(double left, double right) {
                 return right > left ? right : left;
             }
+        },
+        /// Adds up the weights of the sets that have the member.
+        COUNT {
+            @Override
+            double of(double left, double right) {
+                return SUM.of(left, right);
+            }
         };
 
         abstract double of(double left, double right);
+
+        /// {@return what is multiplied by the weight of a set in which a member has this score}
+        double operand(double score) {
+            return this == COUNT ? 1 : score;
+        }
     }
 
     /// One of the sets to combine.
@@ -314,7 +326,7 @@ final class SortedSetAlgebraCommands {
                     ctx,
                     input,
                     (member, bytes, score) -> {
-                        double value = weighted(input.weight, score);
+                        double value = weighted(input.weight, request.aggregate.operand(score));
                         int there = result.find(member, bytes);
                         if (there == Allocator.NULL) {
                             result.add(member, bytes, value);
@@ -332,13 +344,15 @@ final class SortedSetAlgebraCommands {
                 ctx,
                 smallest,
                 (member, bytes, score) -> {
-                    double value = weighted(smallest.weight, score);
+                    double value = weighted(smallest.weight, request.aggregate.operand(score));
                     for (Input input : inputs.subList(1, inputs.size())) {
                         double other = scoreIn(ctx, input, member, bytes);
                         if (Double.isNaN(other)) {
                             return;
                         }
-                        value = request.aggregate.of(value, input.weight * other);
+                        value =
+                                request.aggregate.of(
+                                        value, input.weight * request.aggregate.operand(other));
                     }
                     result.add(member, bytes, value);
                 });

@@ -63,6 +63,7 @@ public final class VectorSetCommands {
         ofModule("vlinks",       VectorSetCommands::vlinks,      READONLY, FAST),
         ofModule("vinfo",        VectorSetCommands::vinfo,       READONLY, FAST),
         ofModule("vrandmember",  VectorSetCommands::vrandmember, READONLY),
+        ofModule("vrange",       VrangeCommand::vrange,          READONLY),
         ofModule("vismember",    VectorSetCommands::vismember,   READONLY)); }
     // spotless:on
 

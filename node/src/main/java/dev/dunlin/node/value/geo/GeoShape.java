@@ -6,29 +6,19 @@ package dev.dunlin.node.value.geo;
 /// @param widthMeters width of the box, or radius of the circle
 /// @param heightMeters height of the box, or radius of the circle
 public record GeoShape(
-        double longitude,
-        double latitude,
-        boolean circle,
-        double widthMeters,
-        double heightMeters) {
-    /// What [#distance] returns for a position that is outside.
-    public static final double OUTSIDE = -1;
-
+        double longitude, double latitude, boolean circle, double widthMeters, double heightMeters)
+        implements GeoArea {
     /// Steps to the nine boxes, in the order in which Redis searches them: east, north.
     private static final int[][] MOVES = {
         {0, 0}, {0, 1}, {0, -1}, {1, 0}, {-1, 0}, {1, 1}, {-1, 1}, {1, -1}, {-1, -1}
     };
 
-    /// Receives ranges of place numbers.
-    @FunctionalInterface
-    public interface RangeVisitor {
-        /// @param from the first number
-        /// @param to the first number after the range
-        /// @return whether to go on
-        boolean visit(long from, long to);
+    @Override
+    public int stepsPerPlace() {
+        return 1;
     }
 
-    /// {@return metres from the centre to a position, or [#OUTSIDE]}
+    @Override
     public double distance(double otherLongitude, double otherLatitude) {
         if (circle) {
             double distance = Geohash.distance(longitude, latitude, otherLongitude, otherLatitude);
@@ -42,7 +32,7 @@ public record GeoShape(
         return Geohash.distance(longitude, latitude, otherLongitude, otherLatitude);
     }
 
-    /// Visits the ranges of all boxes that may contain positions in this shape.
+    @Override
     public void forEachRange(RangeVisitor visitor) {
         double halfHeight = circle ? heightMeters : heightMeters / 2;
         double halfWidth = circle ? widthMeters : widthMeters / 2;
