@@ -420,6 +420,17 @@ public final class CommandContext {
         if (services.isWritableReplica() && !client.fromPrimary()) {
             replicaKeys.written(db.number(), args.copy(argument));
         }
+        if (keyspace.access().isByChange()) {
+            int ref =
+                    db.find(
+                            args.slot(argument),
+                            args.address(argument),
+                            args.bytes(argument),
+                            args.hash(argument));
+            if (ref != MISSING) {
+                keyspace.access().changed(entry(ref));
+            }
+        }
         listeners.changed(db, args, argument);
     }
 

@@ -69,7 +69,7 @@ public final class Directives {
 
     public static final Setting<Long> MAX_MEMORY = MEMORY.mutable("maxmemory", hugeMemory(), 0L,
             "bytes for data, clients and the backlog; 0 allows all that a node can hold");
-    public static final Setting<String> MAX_MEMORY_POLICY = MEMORY.mutable("maxmemory-policy", oneOf("volatile-lru", "volatile-lfu", "volatile-random", "volatile-ttl", "allkeys-lru", "allkeys-lfu", "allkeys-random", "noeviction"), "noeviction",
+    public static final Setting<String> MAX_MEMORY_POLICY = MEMORY.mutable("maxmemory-policy", oneOf("volatile-lru", "volatile-lfu", "volatile-random", "volatile-ttl", "volatile-lrm", "allkeys-lru", "allkeys-lfu", "allkeys-random", "allkeys-lrm",  "noeviction"), "noeviction",
             "what is evicted when `maxmemory` is reached; `noeviction` refuses writes");
     public static final Setting<Integer> MAX_MEMORY_SAMPLES = MEMORY.mutable("maxmemory-samples", integer(1, MAX), 5,
             "keys sampled for each eviction; more samples follow the policy more closely and take longer");

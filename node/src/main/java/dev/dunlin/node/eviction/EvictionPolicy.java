@@ -9,15 +9,20 @@ public enum EvictionPolicy {
     VOLATILE_LFU(true, Order.FREQUENCY),
     VOLATILE_RANDOM(true, Order.RANDOM),
     VOLATILE_TTL(true, Order.EXPIRY),
+    VOLATILE_LRM(true, Order.UNCHANGED),
     ALLKEYS_LRU(false, Order.IDLE),
     ALLKEYS_LFU(false, Order.FREQUENCY),
     ALLKEYS_RANDOM(false, Order.RANDOM),
+    ALLKEYS_LRM(false, Order.UNCHANGED),
     NOEVICTION(false, Order.NONE);
 
     /// Which keys are evicted first.
     public enum Order {
         /// Those that were not accessed for the longest time.
         IDLE,
+        /// Those that were not changed for the longest time.
+        UNCHANGED,
+
         /// Those that are accessed least often.
         FREQUENCY,
         /// Those that expire first.

@@ -60,7 +60,7 @@ public final class Victims {
         return switch (policy.order()) {
             case NONE -> false;
             case RANDOM -> findAny();
-            case IDLE, FREQUENCY, EXPIRY -> findBest();
+            case IDLE, UNCHANGED, FREQUENCY, EXPIRY -> findBest();
         };
     }
 
@@ -173,7 +173,7 @@ public final class Victims {
     /// {@return how urgently an entry should be evicted, at least 0}
     private long score(long entry) {
         return switch (policy.order()) {
-            case IDLE -> stamps.idleSeconds(Entry.access(entry));
+            case IDLE, UNCHANGED -> stamps.idleSeconds(Entry.access(entry));
             case FREQUENCY -> 255 - stamps.frequency(Entry.access(entry));
             case EXPIRY -> Long.MAX_VALUE - Entry.expireAtMs(entry);
             case RANDOM, NONE -> 0;

@@ -6,7 +6,7 @@ import dev.dunlin.node.offheap.Entry;
 /// The 24 bits in which an entry records how it is accessed. Their meaning depends on the eviction policy.
 ///
 /// ```
-/// by time       | seconds of the clock, wrapped to 24 bits                |    when it was last accessed
+/// by time       | seconds of the clock, wrapped to 24 bits                |    when it was last accessed (LRM: changed)
 /// by frequency  | minutes of the clock, 16 bits | logarithmic counter u8  |    the counter in that minute; it decays later
 /// ```
 ///
@@ -27,11 +27,14 @@ public final class AccessStamp {
     public enum Recorded {
         NOTHING,
         IDLE_TIME,
+        /// The time since the last change, which files hold as an idle time.
+        UNCHANGED_TIME,
         FREQUENCY
     }
 
     private Recorded recorded = Recorded.NOTHING;
     private boolean byFrequency;
+    private boolean byChange;
     private int logFactor = 10;
     private int decayMinutes = 1;
     private int clock;
@@ -47,6 +50,7 @@ public final class AccessStamp {
     public void configure(Recorded matters, int factor, int decay) {
         recorded = matters;
         byFrequency = matters == Recorded.FREQUENCY;
+        byChange = matters == Recorded.UNCHANGED_TIME;
         logFactor = factor;
         decayMinutes = decay;
     }
@@ -82,9 +86,19 @@ public final class AccessStamp {
         if (byFrequency) {
             int counter = raise(frequency(Entry.access(entry)));
             Entry.access(entry, minutes << 8 | counter);
-        } else if (Entry.access(entry) != clock) {
+        } else if (Entry.access(entry) != clock && !byChange) {
             Entry.access(entry, clock);
         }
+    }
+
+    /// {@return whether only changes are timed, through [#changed], and other accesses are not}
+    public boolean isByChange() {
+        return byChange;
+    }
+
+    /// Records a change of an entry; only if [#isByChange].
+    public void changed(long entry) {
+        Entry.access(entry, clock);
     }
 
     /// {@return the access bits of an entry that comes from a file or another node, with the statistics that came with it}

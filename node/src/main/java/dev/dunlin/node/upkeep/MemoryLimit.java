@@ -127,6 +127,7 @@ public final class MemoryLimit {
                 .configure(
                         switch (policy.order()) {
                             case IDLE -> AccessStamp.Recorded.IDLE_TIME;
+                            case UNCHANGED -> AccessStamp.Recorded.UNCHANGED_TIME;
                             case FREQUENCY -> AccessStamp.Recorded.FREQUENCY;
                             case EXPIRY, RANDOM, NONE -> AccessStamp.Recorded.NOTHING;
                         },

@@ -128,6 +128,31 @@ class EvictionTest {
     }
 
     @Test
+    void givenAnLrmPolicy_whenKeysAreReadOrChanged_thenOnlyAChangeMakesThemRecent()
+            throws Exception {
+        policy("allkeys-lru");
+        ours.call("SET", "k", "v");
+        ours.call(
+                "RESTORE",
+                "k",
+                "0",
+                ours.call("DUMP", "k").string(),
+                "REPLACE",
+                "IDLETIME",
+                "1000");
+        ours.call("CONFIG", "SET", "maxmemory-policy", "volatile-lrm");
+
+        for (String unchanged : List.of("GET k", "TOUCH k", "SET k w NX", "PERSIST k")) {
+            ours.call(unchanged.split(" ", -1));
+            assertThat(ours.call("OBJECT", "IDLETIME", "k").integer())
+                    .as(unchanged)
+                    .isGreaterThanOrEqualTo(1000);
+        }
+        ours.call("EXPIRE", "k", "1000");
+        assertThat(ours.call("OBJECT", "IDLETIME", "k").integer()).isLessThan(1000);
+    }
+
+    @Test
     void givenPolicies_whenAccessesAreAskedFor_thenRepliesAreThoseOfRedis() throws Exception {
         for (String policy : List.of("allkeys-lru", "volatile-lfu", "noeviction", "allkeys-lfu")) {
             policy(policy);
@@ -171,11 +196,12 @@ class EvictionTest {
                 "volatile-lru",
                 "volatile-lfu",
                 "volatile-random",
-                "volatile-ttl"
+                "volatile-ttl",
+                "allkeys-lrm",
             })
     void givenPolicy_whenMoreIsWrittenThanFits_thenMemoryStaysWithinOnePercent(String policy)
             throws Exception {
-        policy(policy);
+        assertThat(ours.call("CONFIG", "SET", "maxmemory-policy", policy).text()).isEqualTo("OK");
         ours.call("SET", "kept", "forever");
         long limit = limit(ours, 6 * MEGABYTE);
         long most = 0;

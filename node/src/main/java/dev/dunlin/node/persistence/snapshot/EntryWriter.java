@@ -258,7 +258,7 @@ public final class EntryWriter {
     private void key(RdbEncoder values, ByteBuf out, long entry) {
         AccessStamp access = keyspace.access();
         switch (access.recorded()) {
-            case IDLE_TIME ->
+            case IDLE_TIME, UNCHANGED_TIME ->
                     RdbWriter.idleSeconds(values, out, access.idleSeconds(Entry.access(entry)));
             case FREQUENCY -> RdbWriter.frequency(out, access.frequency(Entry.access(entry)));
             case NOTHING -> {}
