@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.dunlin.node.server.Families;
 import dev.dunlin.node.testkit.GeneratedPage;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,10 +13,16 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Keeps docs/compatibility.md up to date, which lists the commands of Redis that a node has. See [GeneratedPage].
 class CompatibilityTest {
+    private static final String MISSING_OPTIONS =
+            "`XADD IDMP` and `IDMPAUTO`; `XREADGROUP CLAIM`; the letters `ocaSTIV` of `notify-keyspace-events`; `INFO keysizes`";
+
     /// What a command does differently from Redis, and why.
     private static final Map<String, String> NOTES =
             Map.ofEntries(
@@ -71,105 +72,121 @@ class CompatibilityTest {
                             "psync",
                             "a replica that would lose field TTLs is refused a full sync; see [field TTLs](from-redis.md#field-ttls)"),
                     Map.entry(
+                            "set",
+                            "with an expiry time in the past, the key counts in `DBSIZE` and for `WATCH` until it is deleted, as in Redis 7; with `GET` and a digest of the wrong length, the reply is the error; Redis 8.8 sends the value and the error"),
+                    Map.entry(
+                            "geosearch",
+                            "`BYPOLYGON` is Valkey's; without `ASC`, `DESC` or `COUNT` its places come in another order, and `ANY` can choose others"),
+                    Map.entry("vrange", "each call looks at every element of the set"),
+                    Map.entry(
                             "unlink",
                             "the same as `DEL`, which frees large values in slices as well"),
                     Map.entry(
                             "xinfo|stream",
-                            "`radix-tree-nodes` is one more than `radix-tree-keys`: Dunlin's index is not a radix tree"));
+                            "`radix-tree-nodes` is one more than `radix-tree-keys`: Dunlin's index is not a radix tree; the fields for `XADD IDMP` and `XNACK` are missing"));
+
+    @TempDir private Path folder;
 
     @Test
     void givenTheCommandTables_whenCompared_thenThePageSaysWhatIsThere() throws IOException {
         GeneratedPage.check("compatibility.md", page());
     }
 
-    private static String page() {
+    private String page() throws IOException {
         var ours = new TreeSet<String>();
         new CommandTable(Families.all()).allRows().forEach(command -> ours.add(command.name()));
-        Map<String, Map<String, String>> groups = new TreeMap<>();
-        Set<String> theirs = new TreeSet<>();
-        for (JsonNode row : rows()) {
-            theirs.add(row.get("name").asText());
-            Map<String, String> group =
-                    groups.computeIfAbsent(row.get("group").asText(), _ -> new TreeMap<>());
-            if (row.path("subcommands").isEmpty()) {
-                group.put(row.get("name").asText(), row.path("since").asText());
-            }
-            for (JsonNode sub : row.path("subcommands")) {
-                theirs.add(sub.get("name").asText());
-                group.put(sub.get("name").asText(), sub.path("since").asText());
-            }
-        }
+        Map<String, String> redis = groupsOfCommands(Judge.REDIS_8_8);
+        Map<String, String> valkey = groupsOfCommands(Judge.VALKEY_9_1);
         List<String> lines = new ArrayList<>();
-        lines.add("# Which of Redis's commands a node has");
+        lines.add("# Which commands of Redis and Valkey a node has");
         lines.add("");
         lines.add(
-                "A test generates this page from both command tables. A supported command has the name, arity,");
+                "A test generates this page from the command tables of a node, of Redis 8.8 and of Valkey 9.1.");
+        lines.add("A missing command returns the standard error for unknown commands.");
         lines.add(
-                "flags, keys and ACL categories of Redis's own row, and answers as Redis does unless a");
-        lines.add("note says otherwise. A missing command returns the standard error for unknown");
-        lines.add("commands. Where Redis 7.2 differs from 7.0, a node does as 7.2 does.");
+                "Where the servers' replies differ, a node answers as Redis 7.2 does, unless the command or option came later.");
         lines.add("");
-        lines.add("| group | supported | missing |");
-        lines.add("|---|---|---|");
-        groups.forEach((group, commands) -> {
-            var missing = new TreeSet<>(commands.keySet());
-            missing.removeAll(ours);
+        lines.add("| group | Redis 8.8 | Valkey 9.1 | missing |");
+        lines.add("|---|---|---|---|");
+        var all = new TreeMap<>(valkey);
+        all.putAll(redis);
+        for (String group : new TreeSet<>(all.values())) {
+            List<String> names =
+                    all.keySet().stream().filter(name -> group.equals(all.get(name))).toList();
             lines.add(
-                    "| "
-                            + group
-                            + " | "
-                            + (commands.size() - missing.size())
-                            + " of "
-                            + commands.size()
-                            + " | "
-                            + String.join(
-                                    ", ", missing.stream().map(CompatibilityTest::shown).toList())
-                            + " |");
-        });
+                    "| %s | %s | %s | %s |"
+                            .formatted(
+                                    group,
+                                    share(names, redis, ours),
+                                    share(names, valkey, ours),
+                                    shown(names.stream().filter(name -> !ours.contains(name)))));
+        }
+        lines.add("");
+        lines.add("Missing options: " + MISSING_OPTIONS + ".");
         lines.add("");
         lines.add("| command | note |");
         lines.add("|---|---|");
         new TreeMap<>(NOTES)
                 .forEach((command, note) -> lines.add("| " + shown(command) + " | " + note + " |"));
-        var more = new TreeSet<>(ours);
-        more.removeAll(theirs);
-        // These are Dunlin's own, and have notes.
-        more.removeIf(name -> name.matches(".*[|]durability|cluster[|]slot-load|storedconfig.*"));
-        var ofModules = new TreeSet<>(more);
-        ofModules.removeIf(name -> name.indexOf('.') < 0 && name.charAt(0) != 'v');
-        more.removeAll(ofModules);
-        if (!more.isEmpty()) {
-            lines.add("");
-            lines.add(
-                    "Besides, from later versions of Redis and of Valkey: "
-                            + String.join(
-                                    ", ", more.stream().map(CompatibilityTest::shown).toList())
-                            + ".");
-        }
         lines.add("");
         lines.add(
-                "And from RedisBloom and the vector sets of Redis 8, whose files and `DUMP` payloads work here too: "
-                        + String.join(
-                                ", ", ofModules.stream().map(CompatibilityTest::shown).toList())
+                "A node also has these commands of RedisBloom, whose files and `DUMP` payloads work here too: "
+                        + shown(
+                                ours.stream()
+                                        .filter(name ->
+                                                name.contains(".") && !all.containsKey(name)))
                         + ".");
         return String.join("\n", lines) + "\n";
+    }
+
+    private static String share(List<String> names, Map<String, String> theirs, Set<String> ours) {
+        List<String> known = names.stream().filter(theirs::containsKey).toList();
+        return known.isEmpty()
+                ? ""
+                : known.stream().filter(ours::contains).count() + " of " + known.size();
+    }
+
+    private static String shown(Stream<String> names) {
+        return names.map(CompatibilityTest::shown).collect(Collectors.joining(", "));
     }
 
     private static String shown(String name) {
         return "`" + name.replace('|', ' ').toUpperCase(Locale.ROOT) + "`";
     }
 
-    private static List<JsonNode> rows() {
-        var rows = new ArrayList<JsonNode>();
-        try (InputStream in =
-                Objects.requireNonNull(
-                        CompatibilityTest.class.getResourceAsStream("/commands.jsonl"))) {
-            for (String line : new String(in.readAllBytes(), UTF_8).lines().toList()) {
-                rows.add(new ObjectMapper().readTree(line));
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    /// {@return the group of each command and subcommand, by its name in lower case}
+    private Map<String, String> groupsOfCommands(Judge judge) throws IOException {
+        Map<String, String> groups = new TreeMap<>();
+        try (ReferenceServer server = judge.start(folder);
+                var client = new RespConnection(server.port())) {
+            addGroups(client.call("COMMAND", "DOCS"), groups);
         }
-        return rows;
+        return groups;
+    }
+
+    private static void addGroups(Reply docs, Map<String, String> groups) {
+        fields(docs)
+                .forEach((name, doc) -> {
+                    Map<String, Reply> fields = fields(doc);
+                    Reply subcommands = fields.get("subcommands");
+                    if (subcommands == null) {
+                        String group = Objects.requireNonNull(fields.get("group")).string();
+                        // The only module that is built into these servers.
+                        groups.put(
+                                name.toLowerCase(Locale.ROOT),
+                                group.equals("module") ? "vector-set" : group);
+                    } else {
+                        addGroups(subcommands, groups);
+                    }
+                });
+    }
+
+    private static Map<String, Reply> fields(Reply pairs) {
+        Map<String, Reply> fields = new TreeMap<>();
+        List<Reply> elements = pairs.elements();
+        for (int i = 0; i < elements.size(); i += 2) {
+            fields.put(elements.get(i).string(), elements.get(i + 1));
+        }
+        return fields;
     }
 }

@@ -2,7 +2,6 @@
 package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.clusterbus.testkit.Repetition;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
@@ -22,21 +22,33 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Random commands to a node of ours and to a real redis-server: the replies must be equal, and so must the keys in the end.
+/// Random commands to a node of ours and to each [Judge]: the replies must be equal, and so must the keys in the end.
 ///
 /// A failure prints its seed; `-Dseed=N` repeats it. `-Ddifferential.commands=1000000` is the long form, and `-Ddifferential.family=SETS`
-/// runs one family only.
+/// runs one family only. `-Ddifferential.judge=VALKEY_9_1` compares with one judge only.
+@SuppressWarnings("NullAway.Init") // It does not know how JUnit fills a parameterized class.
 @Tag("long-run")
+@ParameterizedClass
+@MethodSource("judges")
 class DifferentialTest {
     private static final int COMMANDS = Repetition.of("differential.commands", 6_000, 25_000);
     private static final int ROUND = 25_000;
 
-    /// Scripts send only a part of them: what they add is the conversion of replies.
-    private static final int SENT_BY_SCRIPTS = COMMANDS / 5;
+    /// The short form sends so many to the judges besides the newest Redis.
+    private static final int COMMANDS_OF_OTHERS =
+            Repetition.of("differential.commands", 2_000, 25_000);
 
+    /// Scripts send only one in so many: what they add is the conversion of replies.
+    private static final int SCRIPTS_PART = 5;
+
+    private static final String JUDGE = System.getProperty("differential.judge", ".*");
     private static final String FAMILY = System.getProperty("differential.family", "");
     private static final long SEED = Seeds.LONG_RUN;
     private static final int DATABASES = CommandHarness.DATABASES;
@@ -48,14 +60,42 @@ class DifferentialTest {
     private static int redisPort;
     private static Peer peer;
 
-    @BeforeAll
-    static void start() throws Exception {
-        assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
-        redis = ReferenceServer.start(folder, "--databases", "" + DATABASES);
+    @Parameter private Judge judge;
+
+    /// A server that is named takes the place of the first judge.
+    static List<Judge> judges() {
+        return Arrays.stream(Judge.values())
+                .filter(judge -> judge.name().matches(JUDGE))
+                .limit(ReferenceServer.isNamed() ? 1 : Long.MAX_VALUE)
+                .toList();
+    }
+
+    private int commands() {
+        return judge == Judge.REDIS_8_8 ? COMMANDS : COMMANDS_OF_OTHERS;
+    }
+
+    @BeforeParameterizedClassInvocation
+    static void startJudge(Judge judge) throws IOException {
+        String[] directives = {"--databases", "" + DATABASES};
+        redis =
+                ReferenceServer.isNamed()
+                        ? ReferenceServer.start(folder, directives)
+                        : judge.start(folder, directives);
         redisPort = redis.port();
         try (var client = new RespConnection(redisPort)) {
             peer = Peer.of(client);
         }
+    }
+
+    @AfterParameterizedClassInvocation
+    static void stopJudge() {
+        if (redis != null) {
+            redis.close();
+        }
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
         String before = System.setProperty("dunlin.debugAllocator", "true");
         try {
             node = Node.start(settings(), () -> {});
@@ -81,9 +121,6 @@ class DifferentialTest {
 
     @AfterAll
     static void stop() {
-        if (redis != null) {
-            redis.close();
-        }
         if (node != null) {
             // Also checks that no block of native memory has leaked.
             node.close();
@@ -104,7 +141,7 @@ class DifferentialTest {
             throws IOException {
         try (var ours = new RespConnection(node.port());
                 var theirs = new RespConnection(redisPort)) {
-            compare(family, COMMANDS, new Socket(ours), new Socket(theirs));
+            compare(family, commands(), new Socket(ours), new Socket(theirs));
         }
     }
 
@@ -119,7 +156,7 @@ class DifferentialTest {
             theirs.call("HELLO", "3");
             compare(
                     family,
-                    COMMANDS,
+                    commands(),
                     new InProcess(harness, client, new ArrayDeque<>()),
                     new Socket(theirs));
         }
@@ -133,7 +170,7 @@ class DifferentialTest {
                 var theirs = new RespConnection(redisPort)) {
             compare(
                     family,
-                    SENT_BY_SCRIPTS,
+                    commands() / SCRIPTS_PART,
                     new ThroughScripts(new Socket(ours), peer),
                     new ThroughScripts(new Socket(theirs), peer));
         }

@@ -29,6 +29,7 @@ final class KnownDifferences {
     private static final Predicate<Peer> VALKEY = Peer::isValkey;
     private static final Predicate<Peer> REDIS = peer -> !peer.isValkey();
     private static final Predicate<Peer> REDIS_8 = peer -> peer.redis() >= 800;
+    private static final Predicate<Peer> REDIS_8_8 = peer -> peer.redis() >= 808;
     private static final Predicate<Peer> LATER = peer -> peer.redis() > 702 || peer.isValkey();
 
     /// Says whether two different replies to one command are a known difference.
@@ -130,6 +131,15 @@ final class KnownDifferences {
             // The text of the error for a filter that is too large depends on the version of RedisBloom.
             new Known(REDIS_8, "cf.reserve", (c, o, t) -> o.text().equals("Could not create filter") && t.text().endsWith("to create filter")),
 
+                        // The error for an unknown command without arguments ends after its name.
+            new Known(REDIS_8_8, "*", (c, o, t) -> t.isError() && o.text().equals(t.text() + ", with args beginning with: ")),
+            // XINFO STREAM has fields for XADD IDMP and XNACK, which Dunlin lacks.
+            new Known(REDIS_8_8, "xinfo", (c, o, t) -> StreamDifferences.sameButLag(o, StreamDifferences.withoutIdempotence(t))),
+            // They delete a key whose new time is over, where Redis 7 and Dunlin keep it until somebody looks for it.
+            new Known(VALKEY.or(REDIS_8_8), "dbsize", (c, o, t) -> o.type() == ':' && t.type() == ':' && o.integer() > t.integer()),
+            // So such a key does not count as changed for WATCH.
+            new Known(VALKEY.or(REDIS_8_8), "exec", (c, o, t) -> o.elements().isEmpty() && !o.isError() && !o.equals(t)),
+
             // Only Valkey, and Dunlin, combine all filters and take several ids.
             new Known(REDIS, "client", (c, o, t) -> c.size() > 4 && c.get(1).matches("(?i)list|kill") && t.text().equals("ERR syntax error")),
 
@@ -145,26 +155,25 @@ final class KnownDifferences {
             new Known(VALKEY, "client", (c, o, t) -> c.size() > 2 && c.get(1).matches("(?i)kill|list|pause|unblock") && t.isError() && (o.isError() || t.text().startsWith("ERR client-id"))),
             // It does not see that there are too many.
             new Known(VALKEY, "client", (c, o, t) -> c.size() > 4 && o.text().matches(".*wrong number of arguments for '(PAUSE|UNBLOCK)'.*")),
+                        // It refuses NX or XX after IFEQ, which Redis 8.8 takes, and MSETEX has its own texts.
+            new Known(VALKEY, "set", (c, o, t) -> t.text().equals("ERR syntax error") && c.stream().dropWhile(word -> !word.equalsIgnoreCase("ifeq")).anyMatch(word -> word.matches("(?i)nx|xx"))),
+            new Known(VALKEY, "msetex", (c, o, t) -> o.text().matches("ERR (invalid numkeys value|wrong number of key-value pairs)") && t.text().matches("ERR (invalid numkeys value or out of range|syntax error)")),
             // The unit is checked first.
             new Known(VALKEY, "bitcount", (c, o, t) -> o.isError() && t.isError()),
             // The time is checked before the key is looked up.
             new Known(VALKEY, "getex", (c, o, t) -> t.text().matches("ERR (invalid expire time|value is not an integer).*")),
             new Known(VALKEY, "scan", (c, o, t) -> t.text().startsWith("ERR unknown type name")),
-            // Its GEOSEARCH also has BYPOLYGON.
+            // Its error also names BYPOLYGON.
             new Known(VALKEY, "geosearch geosearchstore", (c, o, t) -> o.text().startsWith("ERR exactly one of BYRADIUS") && t.text().startsWith("ERR exactly one of BYRADIUS")),
             // MULTI or WATCH inside MULTI spoils the transaction.
             new Known(VALKEY, "exec", (c, o, t) -> t.text().startsWith("EXECABORT")),
-            // It checks the arguments in another order and has its own texts; it also takes a condition twice.
-            new Known(VALKEY, "hexpire hpexpire hexpireat hpexpireat hpersist httl hpttl hexpiretime hpexpiretime hgetex hsetex hgetdel", (c, o, t) -> o.isError() && (t.isError() || o.text().contains("FIELDS"))),
+            // It checks the arguments in another order and has its own texts; it also takes XX together with GT or LT.
+            new Known(VALKEY, "hexpire hpexpire hexpireat hpexpireat hpersist httl hpttl hexpiretime hpexpiretime hgetex hsetex hgetdel", (c, o, t) -> o.isError() && (t.isError() || o.text().matches(".*FIELDS.*|ERR Multiple condition.*"))),
             // It has no upper limit for the time of a field; Redis 7.4 and Dunlin allow 46 bits.
             new Known(VALKEY, "hexpire hpexpire hexpireat hpexpireat hgetex hsetex", (c, o, t) -> o.text().startsWith("ERR invalid expire time")),
             // A negative offset of LIMIT counts as 0, where there are no elements otherwise.
             new Known(VALKEY, "zrangebylex zrevrangebylex zrangebyscore zrevrangebyscore zrange", (c, o, t) -> o.type() == '*' && o.elements().isEmpty() && c.stream().anyMatch("limit"::equalsIgnoreCase)),
             new Known(VALKEY, "zrangestore", (c, o, t) -> o.text().equals("0") && c.stream().anyMatch("limit"::equalsIgnoreCase)),
-            // It deletes a key whose new time is over, where others keep it until somebody looks for it.
-            new Known(VALKEY, "dbsize", (c, o, t) -> o.type() == ':' && t.type() == ':' && o.integer() > t.integer()),
-            // So such a key does not count as changed for WATCH.
-            new Known(VALKEY, "exec", (c, o, t) -> o.elements().isEmpty() && !o.isError() && !o.equals(t)),
             // Small hashes with times are tables.
             new Known(VALKEY, "object", (c, o, t) -> o.string().equals("listpackex") && t.string().equals("hashtable")),
             new Known(VALKEY, "geo*", (c, o, t) -> o.text().contains("could not decode requested") && t.text().endsWith("does not exist")));

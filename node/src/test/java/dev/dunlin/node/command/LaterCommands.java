@@ -18,6 +18,7 @@ import static dev.dunlin.node.command.CommandGenerator.value;
 import static dev.dunlin.node.command.CommandGenerator.with;
 import static dev.dunlin.node.command.CommandGenerator.words;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -81,6 +82,25 @@ enum LaterCommands {
         }
     },
 
+    /// Options after the fields of HEXPIRE, HGETEX and HSETEX.
+    HASH_OPTIONS_LAST(peer -> peer.redis() >= 808) {
+        @Override
+        List<String> any(Random r) {
+            return switch (r.nextInt(6)) {
+                case 0 ->
+                        with(
+                                with(words("HEXPIRE", hash(r), seconds(r)), fields(r)),
+                                expireOptions(r));
+                case 1 -> with(with(words("HGETEX", hash(r)), fields(r)), time(r, "PERSIST"));
+                case 2 ->
+                        with(
+                                with(with(words("HSETEX", hash(r)), when(r)), pairs(r)),
+                                time(r, "KEEPTTL"));
+                default -> HASH_FIELD_TIMES.any(r);
+            };
+        }
+    },
+
     /// BITOP DIFF, DIFF1, ANDOR and ONE (Redis 8.2).
     BIT_OPERATIONS(peer -> !peer.isValkey() && peer.redis() >= 802) {
         @Override
@@ -118,6 +138,113 @@ enum LaterCommands {
         }
     },
 
+    /// DIGEST, DELEX, and SET with IFNE, IFDEQ and IFDNE (Redis 8.4).
+    COMPARISONS(peer -> peer.has("delex")) {
+        @Override
+        List<String> any(Random r) {
+            return switch (r.nextInt(12)) {
+                case 0, 1, 2 ->
+                        with(
+                                with(words("SET", key(r), few(r)), comparison(r, false)),
+                                CommandGenerator.setOptions(r));
+                case 3 ->
+                        with(
+                                with(words("SET", key(r), few(r)), comparison(r, true)),
+                                r.nextBoolean() ? words() : comparison(r, true));
+                case 4, 5 ->
+                        with(
+                                words("DELEX", key(r)),
+                                r.nextInt(8) == 0 ? words() : comparison(r, true));
+                case 6, 7 -> words(pick(r, "DIGEST", "DIGEST", "GET", "PEXPIRETIME"), key(r));
+                // XXH3 has a method of its own for each of several ranges of lengths.
+                case 8 ->
+                        words(
+                                "SET",
+                                key(r),
+                                "0123456789abcdefghi"
+                                        .repeat(120)
+                                        .substring(0, r.nextInt(1 << r.nextInt(12))));
+                case 9, 10 ->
+                        r.nextInt(4) == 0
+                                ? words("HSET", key(r), "f", "v")
+                                : words("SET", key(r), few(r));
+                default -> nonsense(r, "DELEX", "DIGEST");
+            };
+        }
+    },
+
+    /// INCREX (Redis 8.8).
+    BOUNDED_COUNTERS(peer -> peer.has("increx")) {
+        @Override
+        List<String> any(Random r) {
+            return switch (r.nextInt(12)) {
+                case 0, 1 -> words("SET", key(r), amount(r));
+                case 2, 3 -> words(pick(r, "GET", "PEXPIRETIME"), key(r));
+                case 4 ->
+                        r.nextInt(4) == 0 ? words("HSET", key(r), "f", "v") : words("DEL", key(r));
+                case 5 -> nonsense(r, "INCREX");
+                default ->
+                        with(
+                                words("INCREX", key(r)),
+                                options(
+                                        r,
+                                        5,
+                                        List.of(
+                                                words("BYINT", amount(r)),
+                                                words("BYFLOAT", amount(r)),
+                                                words("LBOUND", amount(r)),
+                                                words("UBOUND", amount(r)),
+                                                words("SATURATE"),
+                                                words("saturate"),
+                                                words("ENX"),
+                                                time(r, "PERSIST"))));
+            };
+        }
+    },
+
+    /// AGGREGATE COUNT (Redis 8.8).
+    COUNTED_MEMBERS(peer -> !peer.isValkey() && peer.redis() >= 808) {
+        @Override
+        List<String> any(Random r) {
+            List<String> command = new ArrayList<>(SortedSetGenerator.next(r));
+            if (command.getFirst().matches("Z(UNION|INTER)(STORE)?")) {
+                command.addAll(words("AGGREGATE", "COUNT"));
+            }
+            return command;
+        }
+    },
+
+    /// BYPOLYGON (Valkey 9.0). The order of places is defined only with ASC or DESC.
+    POLYGONS(peer -> peer.valkey() >= 900) {
+        @Override
+        List<String> any(Random r) {
+            int area = r.nextInt(4);
+            if (r.nextInt(3) == 0) {
+                return with(
+                        with(words("GEOADD", "g" + area), position(r, area)),
+                        words("m" + r.nextInt(300)));
+            }
+            int vertices = 2 + r.nextInt(7);
+            List<String> polygon = words("BYPOLYGON", count(r, vertices));
+            for (int i = 0; i < vertices; i++) {
+                polygon = with(polygon, position(r, area));
+            }
+            if (r.nextInt(5) == 0) {
+                return with(words("GEOSEARCHSTORE", "t0", "g" + area), polygon);
+            }
+            return with(
+                    with(words("GEOSEARCH", "g" + area, pick(r, "ASC", "DESC")), polygon),
+                    options(
+                            r,
+                            2,
+                            List.of(
+                                    words("WITHDIST"),
+                                    words("WITHHASH"),
+                                    words("COUNT", "3"),
+                                    words("BYRADIUS", "1", "km"))));
+        }
+    },
+
     /// XDELEX, XACKDEL and what happens to references when entries are trimmed (Redis 8.2).
     STREAM_REFERENCES(peer -> peer.has("xdelex")) {
         @Override
@@ -136,6 +263,25 @@ enum LaterCommands {
                     List<String> command = StreamGenerator.next(r);
                     yield command.contains("DESTROY") ? words("XLEN", stream) : command;
                 }
+            };
+        }
+    },
+
+    /// VRANGE (Redis 8.4).
+    VECTOR_RANGES(peer -> peer.has("vrange")) {
+        @Override
+        List<String> any(Random r) {
+            String set = "v" + r.nextInt(3);
+            return switch (r.nextInt(12)) {
+                case 0, 1, 2 ->
+                        words("VADD", set, "VALUES", "2", "1", "" + r.nextInt(9), element(r));
+                case 3 -> words("VREM", set, element(r));
+                case 4 -> r.nextInt(30) == 0 ? words("SET", set, "text") : words("VCARD", set);
+                case 5 -> r.nextInt(10) == 0 ? words("DEL", set) : words("VRANGE", set, "-", "+");
+                default ->
+                        with(
+                                words("VRANGE", set, bound(r), bound(r)),
+                                pick(r, words(), words("" + (r.nextInt(9) - 2)), words("x")));
             };
         }
     },
@@ -242,6 +388,52 @@ enum LaterCommands {
 
     private static String few(Random r) {
         return pick(r, "a", "b", "10", "", "x".repeat(70));
+    }
+
+    /// @param anyLength whether a digest may have the wrong length. Redis 8.8 answers twice if such a SET also has GET.
+    private static List<String> comparison(Random r, boolean anyLength) {
+        if (r.nextBoolean()) {
+            return words(pick(r, "IFEQ", "IFNE", "ifne"), few(r));
+        }
+        // The digests of "a" and of the empty string.
+        String digest =
+                pick(r, "e6c632b61e964e1f", "E6C632B61E964E1F", "2d06800538d394c2", "z".repeat(16));
+        return words(
+                pick(r, "IFDEQ", "IFDNE", "ifdeq"),
+                anyLength && r.nextInt(8) == 0 ? few(r) : digest);
+    }
+
+    private static String element(Random r) {
+        return pick(r, "", "a", "ab", "\u00ff") + (r.nextBoolean() ? "" : r.nextInt(20));
+    }
+
+    private static String bound(Random r) {
+        return r.nextInt(4) == 0
+                ? pick(r, "-", "+", "", "a", "-a")
+                : pick(r, "[", "(") + element(r);
+    }
+
+    private static String amount(Random r) {
+        return r.nextInt(4) > 0
+                ? "" + (r.nextInt(21) - 10)
+                : pick(
+                        r,
+                        "0.25",
+                        "-1.5",
+                        "1e30",
+                        "inf",
+                        "-inf",
+                        "x",
+                        "" + Long.MAX_VALUE,
+                        "" + Long.MIN_VALUE);
+    }
+
+    /// {@return a position in one of four areas, which are from some hundred metres to some thousand kilometres wide}
+    private static List<String> position(Random r, int area) {
+        double degrees = 0.004 * Math.pow(20, area);
+        return words(
+                "" + (r.nextDouble(-degrees, degrees) + 13 - 6 * area),
+                "" + (r.nextDouble(-degrees, degrees) + 52 - 20 * area));
     }
 
     private static List<String> msetex(Random r) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -70,6 +71,34 @@ public class LoggedEffectsTest {
                 .containsExactly("0: SET k x KEEPTTL");
         assertThat(logOf("MSETEX", "1", "k", "y", "XX")).containsExactly("0: SET k y");
         assertThat(logOf("DELIFEQ", "k", "y")).containsExactly("0: DEL k");
+        assertThat(logOf("SET", "k", "a", "IFNE", "a")).containsExactly("0: SET k a");
+        assertThat(logOf("DELEX", "k", "IFDNE", "e6c632b61e964e1f")).isEmpty();
+        assertThat(logOf("DELEX", "k", "IFDEQ", "e6c632b61e964e1f")).containsExactly("0: DEL k");
+    }
+
+    @Test
+    void givenIncrex_whenItChangesAKey_thenTheLogHasTheValueAndTheAbsoluteTime() {
+        long at = harness.nowMs + 10_000;
+
+        assertThat(logOf("INCREX", "k", "EX", "10", "ENX"))
+                .containsExactly("0: SET k 1 PXAT " + at);
+        assertThat(logOf("INCREX", "k", "EX", "99", "ENX")).containsExactly("0: SET k 2 KEEPTTL");
+        assertThat(logOf("INCREX", "k", "UBOUND", "2", "PERSIST")).isEmpty();
+        assertThat(logOf("INCREX", "k", "BYFLOAT", "0.5", "PERSIST"))
+                .containsExactly("0: SET k 2.5");
+        assertThat(logOf("INCREX", "k", "BYFLOAT", "1", "EXAT", "1")).containsExactly("0: DEL k");
+        assertThat(logOf("INCREX", "k", "EXAT", "1")).isEmpty();
+    }
+
+    @Test
+    void givenABadDigest_whenSetAlsoHasGet_thenTheErrorIsTheOnlyReply() {
+        harness.call(client, "SET", "k", "a");
+
+        assertThat(
+                        new String(
+                                harness.run(client, List.of("SET", "k", "b", "IFDEQ", "12", "GET")),
+                                UTF_8))
+                .isEqualTo("-ERR must be exactly 16 hexadecimal characters\r\n");
     }
 
     @Test

@@ -35,18 +35,32 @@ public final class ReferenceServer implements AutoCloseable {
 
     /// {@return whether there is a server program} One that was named is never skipped.
     public static boolean isInstalled() {
-        if (PROGRAM.contains("/")) {
-            return true;
+        return isNamed() || isInstalled(PROGRAM);
+    }
+
+    /// {@return whether `-Ddifferential.server` names the program}
+    static boolean isNamed() {
+        return System.getProperty("differential.server") != null;
+    }
+
+    static boolean isInstalled(String program) {
+        if (program.contains("/")) {
+            return Files.isExecutable(Path.of(program));
         }
         String path = System.getenv("PATH");
         return path != null
                 && Arrays.stream(path.split(File.pathSeparator, -1))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, PROGRAM)));
+                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 
     public static ReferenceServer start(Path folder, String... directives) throws IOException {
+        return startProgram(PROGRAM, folder, directives);
+    }
+
+    static ReferenceServer startProgram(String program, Path folder, String... directives)
+            throws IOException {
         int port = Ports.free();
-        List<String> command = new ArrayList<>(List.of(PROGRAM, "--port", "" + port));
+        List<String> command = new ArrayList<>(List.of(program, "--port", "" + port));
         command.addAll(List.of("--dir", folder.toString(), "--bind", "127.0.0.1"));
         command.addAll(List.of("--save", "", "--daemonize", "no"));
         command.addAll(List.of("--enable-debug-command", "yes"));
@@ -71,7 +85,7 @@ public final class ReferenceServer implements AutoCloseable {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
         }
         server.close();
-        throw new IOException(PROGRAM + " did not start: " + Files.readString(log));
+        throw new IOException(program + " did not start: " + Files.readString(log));
     }
 
     private static boolean answers(int port) {
@@ -97,7 +111,7 @@ public final class ReferenceServer implements AutoCloseable {
             gone = false;
         }
         if (!gone) {
-            throw new IllegalStateException(PROGRAM + " " + process.pid() + " does not stop");
+            throw new IllegalStateException("server " + process.pid() + " does not stop");
         }
     }
 }

@@ -81,6 +81,20 @@ final class StreamDifferences {
         return plain(ours).toString().equals(plain(theirs).toString());
     }
 
+    /// {@return a reply of Redis 8.8 to XINFO STREAM without its fields for XADD IDMP and XNACK}
+    static Reply withoutIdempotence(Reply reply) {
+        return without(
+                reply,
+                Set.of(
+                        "idmp-duration",
+                        "idmp-maxsize",
+                        "pids-tracked",
+                        "iids-tracked",
+                        "iids-added",
+                        "iids-duplicates",
+                        "nacked-count"));
+    }
+
     private static List<String> consumers(Reply reply) {
         return reply.elements().stream()
                 .filter(consumer -> !field(consumer, "pending").text().equals("0"))

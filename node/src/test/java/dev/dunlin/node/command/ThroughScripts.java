@@ -16,7 +16,8 @@ record ThroughScripts(DifferentialRun.Server server, Peer peer) implements Diffe
         "return redis.call(unpack(ARGV))",
         "return cmsgpack.unpack(cmsgpack.pack(redis.pcall(unpack(ARGV))))",
         "return cjson.decode(cjson.encode({redis.pcall(unpack(ARGV))}))[1]",
-        // These return tables with names, whose order is another one in Valkey.
+        // These return tables with names, whose order is another one in Valkey, and where Redis 8.8
+        // has more names.
         "redis.setresp(3) return redis.pcall(unpack(ARGV))",
         "redis.setresp(3) return cmsgpack.unpack(cmsgpack.pack(redis.pcall(unpack(ARGV))))",
     };
@@ -42,7 +43,12 @@ record ThroughScripts(DifferentialRun.Server server, Peer peer) implements Diffe
         if (NOT_IN_SCRIPTS.contains(command.getFirst().toUpperCase(Locale.ROOT))) {
             return command;
         }
-        int scripts = peer.isValkey() ? WITHOUT_NAMES : SCRIPTS.length;
+        int scripts =
+                peer.isValkey()
+                                || (peer.has("xnack")
+                                        && command.getFirst().equalsIgnoreCase("XINFO"))
+                        ? WITHOUT_NAMES
+                        : SCRIPTS.length;
         // Chosen by the command, so that both servers run the same.
         int number =
                 command.getFirst().matches(PLAIN) ? 0 : Math.floorMod(command.hashCode(), scripts);

@@ -86,6 +86,7 @@ final class CommandShapes {
             hgetex K [ EX|PX|PXAT I ] FIELDS # { S }
             hpersist,httl,hpttl,hexpiretime,hpexpiretime,hgetdel K FIELDS # { S }
             hsetex K [ EX|PX I ] FIELDS # { S S }
+            increx K [ BYINT I ] [ LBOUND I ] [ UBOUND I ] [ SATURATE ] [ EX I ]
             migrate 127.0.0.1 PEER EMPTY 0 1000 COPY KEYS { K }
             msetex # { K S } [ EX I ]
             script|load LUA
@@ -104,6 +105,7 @@ final class CommandShapes {
             vemb K S [ RAW ]
             vlinks K S [ WITHSCORES ]
             vrandmember K [ I ]
+            vrange K - + [ I ]
             vsetattr K S S
             vsim K VEC [ WITHSCORES ] [ COUNT I ] [ EF I ] [ FILTER FILTERTEXT ] [ FILTER-EF I ] [ TRUTH ]
             waitaof 0|1 I I

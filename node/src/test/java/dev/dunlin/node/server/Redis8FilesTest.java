@@ -150,7 +150,8 @@ class Redis8FilesTest {
 
     /// These are commands that Redis 8.8 logs as they were sent.
     @ParameterizedTest
-    @ValueSource(strings = {"SET k v IFNE w", "XADD k IDMP producer id 1-0 a b", "ARSET k 0 x"})
+    @ValueSource(
+            strings = {"SET k v NEWOPTION w", "XADD k IDMP producer id 1-0 a b", "ARSET k 0 x"})
     void givenAWriteThatDunlinLacks_whenTheAppendOnlyFileIsLoaded_thenTheNodeDoesNotStartWithoutIt(
             String command) throws Exception {
         Path files = Files.createDirectory(dir.resolve("appendonlydir"));
