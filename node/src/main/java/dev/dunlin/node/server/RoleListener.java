@@ -25,6 +25,10 @@ final class RoleListener implements ReplicatedDataSet.Listener {
         parts.migrator.roleChanged();
         parts.slotMigrator.roleChanged();
         if (!primary) {
+            if (parts.clustered) {
+                // Clients that wait for keys get MOVED now, and not at the next tick.
+                parts.runner.checkBlocked(parts.loop.unixMs());
+            }
             parts.clients.endWaitsForPrimary(parts.guards::redirect);
         }
     }

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class BlockedAtFailoverTest {
+    /// Each failover is another chance for a tick of the node to come before or after the change of role.
+    private static final int FAILOVERS = 4;
+
+    @TempDir private Path dir;
+
+    @Test
+    void givenABlockedClient_whenItsPrimaryBecomesAReplica_thenItIsSentToTheNewPrimary()
+            throws Exception {
+        List<Node> nodes = TestNodes.cluster(dir, 15_000);
+        try {
+            for (int round = 0; round < FAILOVERS; round++) {
+                Node primary = nodes.get(round % 2 == 0 ? 0 : 3);
+                Node replica = nodes.get(round % 2 == 0 ? 3 : 0);
+                try (var client = new RawConnection(primary.port())) {
+                    assertThat(client.call("DEL", "b")).isEqualTo(":0");
+                    client.send("BLPOP b 0\r\n");
+                    TestNodes.await(
+                            "the client is blocked",
+                            20,
+                            () -> TestNodes.info(primary, "blocked_clients").equals("1"));
+
+                    assertThat(TestNodes.ask(replica, "CLUSTER", "FAILOVER")).isEqualTo("+OK");
+
+                    assertThat(client.reply()).isEqualTo("-MOVED 3300 127.0.0.1:" + replica.port());
+                    assertThat(client.call("PING")).isEqualTo("+PONG");
+                }
+                TestNodes.await(
+                        "the new primary serves, and the old one follows",
+                        30,
+                        () ->
+                                TestNodes.ask(replica, "DEL", "b").equals(":0")
+                                        && TestNodes.isSynced(primary));
+            }
+        } finally {
+            nodes.forEach(Node::close);
+        }
+    }
+}
