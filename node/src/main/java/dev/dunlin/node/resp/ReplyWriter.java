@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.resp;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.formats.memory.MappedBuffer;
@@ -323,13 +324,17 @@ public final class ReplyWriter {
 
     /// A status line of any bytes; line breaks become spaces.
     public void simple(byte[] text) {
+        line('+', withoutLineBreaks(text));
+    }
+
+    private static byte[] withoutLineBreaks(byte[] text) {
         byte[] line = text.clone();
         for (int i = 0; i < line.length; i++) {
             if (line[i] == '\r' || line[i] == '\n') {
                 line[i] = ' ';
             }
         }
-        line('+', line);
+        return line;
     }
 
     /// True or false in RESP3, 1 or 0 in RESP2.
@@ -341,8 +346,9 @@ public final class ReplyWriter {
         }
     }
 
-    /// The digits of a number of any size; a bulk string in RESP2.
-    public void bigNumber(byte[] digits) {
+    /// The digits of a number of any size; a bulk string in RESP2. Line breaks become spaces.
+    public void bigNumber(byte[] text) {
+        byte[] digits = withoutLineBreaks(text);
         if (resp3) {
             line('(', digits);
         } else {
@@ -384,7 +390,7 @@ public final class ReplyWriter {
         crlf();
     }
 
-    /// A text with a format (three letters) in RESP3, a bulk string in RESP2.
+    /// A text with a format (three characters of one byte each) in RESP3, a bulk string in RESP2.
     public void verbatim(String format, byte[] text) {
         if (!resp3) {
             bulk(text);
@@ -392,7 +398,7 @@ public final class ReplyWriter {
         }
         header('=', text.length + 4L);
         ensure(text.length + 6);
-        putBytes(format.getBytes(UTF_8));
+        putBytes(format.getBytes(ISO_8859_1));
         put(':');
         putBytes(text);
         crlf();

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.scripting;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.lua.LuaNumbers;
 import dev.dunlin.node.lua.LuaState;
@@ -10,7 +8,6 @@ import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.lua.LuaTable;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Turns the result of a script into a reply to its client; [CommandReplies] does the reverse.
@@ -79,12 +76,12 @@ record LuaReplies(ReplyWriter reply, boolean resp3, KeyspaceStats stats, LuaStat
                 write(set.keyAt(place), depth + 1);
             }
         } else if (table.get(CommandReplies.BIG_NUMBER) instanceof LuaString number) {
+            state.allocate(number.length());
             reply.bigNumber(number.bytes());
         } else if (table.get(CommandReplies.VERBATIM) instanceof LuaTable parts
                 && parts.get(CommandReplies.STRING) instanceof LuaString text
                 && parts.get(CommandReplies.FORMAT) instanceof LuaString format) {
-            String name = (format.toString().toLowerCase(Locale.ROOT) + "   ").substring(0, 3);
-            reply.verbatim(new String(name.getBytes(ISO_8859_1), ISO_8859_1), text.bytes());
+            reply.verbatim((format + "   ").substring(0, 3), text.bytes());
         } else {
             array(table, depth);
         }
