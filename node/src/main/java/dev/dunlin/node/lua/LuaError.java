@@ -93,6 +93,11 @@ public final class LuaError extends RuntimeException {
         return value;
     }
 
+    /// {@return whether it is [#noMemory]}
+    public boolean isNoMemory() {
+        return NO_MEMORY.equals(value);
+    }
+
     public Place place() {
         return place;
     }

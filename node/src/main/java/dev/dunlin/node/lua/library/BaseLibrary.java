@@ -23,6 +23,10 @@ final class BaseLibrary {
     private static final LuaString METATABLE = LuaString.of("__metatable");
     private static final LuaString COUNT = LuaString.of("#");
     private static final LuaString ASSERTION_FAILED = LuaString.of("assertion failed!");
+    private static final LuaString HANDLER_FAILED = LuaString.of("error in error handling");
+
+    /// How often `xpcall` calls a handler that fails. Lua stops at about as many.
+    private static final int HANDLER_CALLS_MAX = 200;
 
     /// How many values `unpack` and `string.byte` return at most.
     static final int RESULTS_MAX = 1_000_000;
@@ -230,9 +234,29 @@ final class BaseLibrary {
             Object results = state.protect(() -> call(state, function, LuaFunction.NONE));
             return Ops.join(new Object[] {true}, results, state);
         } catch (LuaError e) {
-            return Ops.join(
-                    new Object[] {false}, call(state, handler, new Object[] {e.value()}), state);
+            return new Object[] {false, handle(state, handler, e.value())};
         }
+    }
+
+    /// {@return the first result of the handler of `xpcall`} As in Lua, an error of the handler goes to the handler again.
+    private static @Nullable Object handle(
+            LuaState state, @Nullable Object handler, @Nullable Object error) {
+        if (handler instanceof LuaFunction function) {
+            Object[] arguments = {error};
+            for (int i = 0; i < HANDLER_CALLS_MAX; i++) {
+                try {
+                    return LuaFunction.first(
+                            state.protect(() -> state.nested(function, arguments.clone())));
+                } catch (LuaError e) {
+                    if (e.isNoMemory()) {
+                        // Each further try could cost a garbage collection.
+                        return e.value();
+                    }
+                    arguments[0] = e.value();
+                }
+            }
+        }
+        return HANDLER_FAILED;
     }
 
     private static @Nullable Object call(
