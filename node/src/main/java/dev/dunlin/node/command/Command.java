@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: owned by the node's loop.
 public final class Command {
+    private static final Set<Flag> DECIDED_BY_SCRIPTS =
+            Set.of(Flag.WRITE, Flag.MAY_REPLICATE, Flag.DENYOOM, Flag.STALE);
+
     private final String name;
     private final int arity;
     private final List<KeySpec> keySpecs;
@@ -46,6 +51,11 @@ public final class Command {
     private final String event;
     private @Nullable KeyFinder keyFinder;
     private @Nullable KeyFlags keyFlags;
+    private @Nullable CallFlags callFlags;
+
+    /// The results of [#withFlags], by their flags.
+    private final Map<Set<Flag>, Command> variants = new HashMap<>(0);
+
     private Secrets secrets = Secrets.NONE;
     private Reach reach = Reach.NOTHING;
     private boolean usesDatabase;
@@ -387,6 +397,45 @@ public final class Command {
     public Command runningScripts() {
         runsScripts = true;
         return this;
+    }
+
+    /// {@return this command, which runs a script that may declare flags of its own}
+    public Command runningScripts(CallFlags declared) {
+        callFlags = declared;
+        return runningScripts();
+    }
+
+    /// Finds the script that a call names, without running any code of users.
+    @FunctionalInterface
+    public interface CallFlags {
+        /// {@return the script's flags for [#withFlags]; null if they are not known}
+        @Nullable Set<Flag> of(Args args);
+    }
+
+    boolean hasCallFlags() {
+        return callFlags != null;
+    }
+
+    /// {@return the row by which [Guards] judge a call: this one, or one with the flags of the script that it runs}
+    Command forGuards(Args args) {
+        Set<Flag> declared = callFlags == null ? null : callFlags.of(args);
+        return declared == null ? this : withFlags(declared);
+    }
+
+    /// {@return a copy of this row for [Guards], in which `declared` replaces the flags that a script decides} It counts no calls.
+    Command withFlags(Set<Flag> declared) {
+        Command variant = variants.get(declared);
+        if (variant == null) {
+            Set<Flag> all = EnumSet.copyOf(flags);
+            all.removeAll(DECIDED_BY_SCRIPTS);
+            all.addAll(declared);
+            variant = new Command(name, arity, keySpecs, handler, all, categories, subcommands);
+            variant.id = id;
+            variant.reach = reach;
+            variant.runsScripts = runsScripts;
+            variants.put(declared, variant);
+        }
+        return variant;
     }
 
     /// {@return whether the command runs a script, or queued commands of which one does}

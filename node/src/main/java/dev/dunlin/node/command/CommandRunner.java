@@ -194,11 +194,12 @@ public final class CommandRunner {
         if (refusal == null && command != null) {
             if (!command.acceptsArity(args.count())) {
                 refusal = RespError.wrongArity(command.name());
-            } else if (!willBeQueued(client, command)
-                    && guards.mustWait(ctx, client, command, args)) {
-                return false;
             } else {
-                refusal = guards.refusal(ctx, client, command, args);
+                Command judged = forGuards(client, command, args);
+                if (!willBeQueued(client, command) && guards.mustWait(ctx, client, judged, args)) {
+                    return false;
+                }
+                refusal = guards.refusal(ctx, client, judged, args);
             }
         }
         Transaction transaction = client.transaction();
@@ -251,6 +252,29 @@ public final class CommandRunner {
             ctx.listeners().blockedKeys().serve(ctx, this, unixMs);
         }
         return true;
+    }
+
+    /// A script with flags passes the same checks as a command with those flags, before it starts.
+    private Command forGuards(Client client, Command command, Args args) {
+        if (command.isExec()) {
+            client.transaction().readScriptFlags(ctx.spareArgs());
+        }
+        return command.forGuards(args);
+    }
+
+    /// Checks the running command again, with the flags of a function that was not loaded when the command arrived. EXEC is past its
+    /// checks by then, so in a transaction only the commands of the function are checked.
+    ///
+    /// @throws CommandException when it may not run
+    public void checkAgain(Set<Flag> declared, Args args) {
+        Client client = ctx.client();
+        Command command = client.lastCommand();
+        if (command != null && !inTransaction) {
+            RespError refusal = guards.refusal(ctx, client, command.withFlags(declared), args);
+            if (refusal != null) {
+                throw new CommandException(refusal);
+            }
+        }
     }
 
     /// Calls a command that is not part of another one, and deals with a reply for which there is no room.

@@ -46,7 +46,7 @@ public final class KeyRouting {
             return true;
         }
         if (command.isExec()) {
-            for (Command queued : client.transaction().commands()) {
+            for (Command queued : client.transaction().commandsForGuards()) {
                 if (!queued.has(flag)) {
                     return true;
                 }
@@ -75,7 +75,7 @@ public final class KeyRouting {
         if (!command.isExec()) {
             return command.has(flag);
         }
-        for (Command queued : client.transaction().commands()) {
+        for (Command queued : client.transaction().commandsForGuards()) {
             if (queued.has(flag)) {
                 return true;
             }

@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.log.CommandQueue;
+import dev.dunlin.node.heap.HeapBudget;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,6 +16,11 @@ public final class Transaction {
 
     /// Each command that is queued, once.
     private final List<Command> commands = new ArrayList<>(0);
+
+    /// See [#commandsForGuards].
+    private List<Command> forGuards = commands;
+
+    private boolean hasCallFlags;
 
     /// Most arguments of any queued command.
     private int argumentsMax;
@@ -93,6 +99,28 @@ public final class Transaction {
         return commands;
     }
 
+    /// {@return the queued commands as [Guards] judge them; see [#readScriptFlags]}
+    List<Command> commandsForGuards() {
+        return forGuards;
+    }
+
+    /// Looks up the flags of the queued scripts. EXEC does so at each try, because a function may be replaced while it is queued.
+    ///
+    /// @param spare is bound to each queued command in turn
+    void readScriptFlags(Args spare) {
+        forGuards = commands;
+        if (!hasCallFlags || !HeapBudget.hasRoom(heapBytesToRead())) {
+            return;
+        }
+        forGuards = new ArrayList<>();
+        for (var cursor = cursor(); cursor.next(spare); ) {
+            Command row = commandAt(cursor).forGuards(spare);
+            if (!forGuards.contains(row)) {
+                forGuards.add(row);
+            }
+        }
+    }
+
     /// {@return a position before the first queued command; see [#commandAt]}
     CommandQueue.Cursor cursor() {
         return queue.cursor();
@@ -116,6 +144,7 @@ public final class Transaction {
         }
         if (!commands.contains(command)) {
             commands.add(command);
+            hasCallFlags |= command.hasCallFlags();
         }
         queuedBytes += queue.add(commands.indexOf(command), args);
         argumentsMax = Math.max(argumentsMax, args.count());
@@ -127,6 +156,8 @@ public final class Transaction {
             return;
         }
         commands.clear();
+        forGuards = commands;
+        hasCallFlags = false;
         argumentsMax = 0;
         queue.clear();
         queuedBytes = 0;

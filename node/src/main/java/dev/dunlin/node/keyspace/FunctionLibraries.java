@@ -3,6 +3,7 @@ package dev.dunlin.node.keyspace;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.formats.codec.ConfigWords;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -74,6 +75,11 @@ public final class FunctionLibraries {
         return new ArrayList<>(byName.values());
     }
 
+    /// {@return whether a word of the first line gives the name}
+    public static boolean isName(String word) {
+        return word.regionMatches(true, 0, NAME, 0, NAME.length());
+    }
+
     /// {@return the name in the first line, or the whole line when it has none}
     public static String name(byte[] source) {
         int end = 0;
@@ -81,8 +87,8 @@ public final class FunctionLibraries {
             end++;
         }
         String line = new String(source, 0, end, ISO_8859_1);
-        for (String word : line.split("[ \t\r]+", -1)) {
-            if (word.startsWith(NAME)) {
+        for (String word : ConfigWords.splitBytes(line).orElse(List.of())) {
+            if (isName(word)) {
                 return word.substring(NAME.length());
             }
         }

@@ -349,14 +349,15 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (hasWritten) {
             return null;
         }
-        if (command.has(Flag.DENYOOM) && !state.makeRoom()) {
-            return RespError.OOM;
+        if (command.has(Flag.WRITE)) {
+            RespError diskError = state.writeError();
+            RespError refusal = diskError != null ? diskError : roleError();
+            if (refusal != null) {
+                return refusal;
+            }
         }
-        if (!command.has(Flag.WRITE)) {
-            return null;
-        }
-        RespError diskError = state.writeError();
-        return diskError != null ? diskError : roleError();
+        // This comes last, because a script with `allow-oom` ignores it.
+        return command.has(Flag.DENYOOM) && !state.makeRoom() ? RespError.OOM : null;
     }
 
     /// A script cannot be redirected, so it gets the reason as an error.

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread: handlers run on the node's loop; a function that takes long lets other clients be served in between.
 final class FunctionCommands {
     private static final RespError NOT_FOUND = RespError.of("ERR Function not found");
+    private static final RespError BAD_KEY_COUNT = RespError.of("ERR Bad number of keys provided");
     private static final RespError NO_LIBRARY = RespError.of("ERR Library not found");
 
     /// What an argument takes in the copy for FUNCTION STATS, besides its bytes.
@@ -63,8 +64,8 @@ final class FunctionCommands {
     List<Command> table() {
         return List.of(
         //       name               arity  keys                                         handler                  category     flags
-        command("fcall",            -3,    KeySpec.numbered(2, "RW", "access", "update"), call(false),           "scripting", NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS, MAY_REPLICATE).runningScripts(),
-        command("fcall_ro",         -3,    KeySpec.numbered(2, "RO", "access"),           call(true),            "scripting", READONLY, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS).runningScripts(),
+        command("fcall",            -3,    KeySpec.numbered(2, "RW", "access", "update"), call(false),           "scripting", NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS, MAY_REPLICATE).runningScripts(flags(false)),
+        command("fcall_ro",         -3,    KeySpec.numbered(2, "RO", "access"),           call(true),            "scripting", READONLY, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS).runningScripts(flags(true)),
         container("function",       -2, "", List.of(
             command("function|delete",   3, this::delete,            "scripting", WRITE, NOSCRIPT),
             command("function|dump",     2, this::dump,              "scripting", NOSCRIPT),
@@ -91,14 +92,35 @@ final class FunctionCommands {
         return known;
     }
 
+    private Command.CallFlags flags(boolean readOnly) {
+        return args -> {
+            Function function = peek(args);
+            return function == null ? null : function.flags().ofCall(readOnly);
+        };
+    }
+
+    /// {@return the function that FCALL names, if it is known without loading a library}
+    private @Nullable Function peek(Args args) {
+        try {
+            return registry == null ? null : registry.peek(args.text(1));
+        } catch (CommandException _) {
+            // The handler reports that the heap has no room for the name.
+            return null;
+        }
+    }
+
     private Handler call(boolean readOnly) {
         return guarded((ctx, args, reply) -> {
             ctx.monitors().showScript(ctx.client(), args, ctx.unixMs());
-            Function function = registry(ctx).find(args.text(1));
+            Function function = peek(args);
             if (function == null) {
-                throw new CommandException(NOT_FOUND);
+                function = registry(ctx).find(args.text(1));
+                if (function == null) {
+                    throw new CommandException(NOT_FOUND);
+                }
+                ctx.runner().checkAgain(function.flags().ofCall(readOnly), args);
             }
-            int firstArgument = 3 + ScriptCommands.keyCount(args);
+            int firstArgument = 3 + ScriptCommands.keyCount(args, BAD_KEY_COUNT);
             LuaState state = registry(ctx).state();
             Object[] arguments = {
                 RedisLibrary.table(state, args, 3, firstArgument),
@@ -116,6 +138,7 @@ final class FunctionCommands {
                             function.flags(),
                             readOnly,
                             Arrays.asList(args.copyAll()));
+            run.declareKeys(args, firstArgument);
             scripting.runner(ctx).run(state, run, function.code(), arguments, reply);
         });
     }
@@ -186,14 +209,20 @@ final class FunctionCommands {
     }
 
     private void flush(CommandContext ctx, Args args, ReplyWriter reply) {
-        if (args.count() > 3
-                || (args.count() == 3 && !args.is(2, "sync") && !args.is(2, "async"))) {
+        requireAtMost(3, args);
+        if (args.count() == 3 && !args.is(2, "sync") && !args.is(2, "async")) {
             throw new CommandException(
                     RespError.of("ERR FUNCTION FLUSH only supports SYNC|ASYNC option"));
         }
         clear(ctx);
         ctx.changed();
         reply.ok();
+    }
+
+    private static void requireAtMost(int arguments, Args args) {
+        if (args.count() > arguments) {
+            throw new CommandException(RespError.subcommandSyntax(args.text(1), "FUNCTION"));
+        }
     }
 
     private void clear(CommandContext ctx) {
@@ -209,10 +238,10 @@ final class FunctionCommands {
     }
 
     private void restore(CommandContext ctx, Args args, ReplyWriter reply) {
+        requireAtMost(4, args);
         boolean flush = args.count() == 4 && args.is(3, "flush");
         boolean replace = args.count() == 4 && args.is(3, "replace");
-        if (args.count() > 4
-                || (args.count() == 4 && !flush && !replace && !args.is(3, "append"))) {
+        if (args.count() == 4 && !flush && !replace && !args.is(3, "append")) {
             throw new CommandException(
                     RespError.of(
                             "ERR Wrong restore policy given, value should be either FLUSH, APPEND or"
@@ -276,9 +305,9 @@ final class FunctionCommands {
         boolean withCode = false;
         TextGlob pattern = null;
         for (int i = 2; i < args.count(); i++) {
-            if (args.is(i, "withcode")) {
+            if (!withCode && args.is(i, "withcode")) {
                 withCode = true;
-            } else if (args.is(i, "libraryname")) {
+            } else if (pattern == null && args.is(i, "libraryname")) {
                 if (++i == args.count()) {
                     throw new CommandException(
                             RespError.of("ERR library name argument was not given"));

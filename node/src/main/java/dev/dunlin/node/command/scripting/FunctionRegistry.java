@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +60,10 @@ final class FunctionRegistry {
     /// The library of each function.
     private final Map<String, Library> owners = new HashMap<>();
 
+    /// The name of each function, by that name in lower case. Stored libraries may have names that differ only in case, so an exact match
+    /// comes first.
+    private final Map<String, String> spellings = new HashMap<>();
+
     /// Stored texts whose load has failed or was killed, by name.
     private final Map<String, byte[]> failed = new LinkedHashMap<>();
 
@@ -80,8 +85,26 @@ final class FunctionRegistry {
         if (!refresh() && !failed.isEmpty()) {
             retryFailed(name);
         }
-        Library owner = owners.get(name);
-        return owner == null ? null : owner.functions.get(name);
+        return loaded(name);
+    }
+
+    /// Same as [#find], but it runs no code: the result is also null if a library would have to be loaded first.
+    @Nullable Function peek(String name) {
+        return seen == texts.changes() ? loaded(name) : null;
+    }
+
+    private @Nullable Function loaded(String name) {
+        String registered = registeredName(name);
+        Library owner = owners.get(registered);
+        return owner == null ? null : owner.functions.get(registered);
+    }
+
+    private String registeredName(String name) {
+        return owners.containsKey(name) ? name : spellings.getOrDefault(lowerCase(name), name);
+    }
+
+    private static String lowerCase(String name) {
+        return name.toLowerCase(Locale.ROOT);
     }
 
     /// Loads failed libraries again until one has this function, because the cause, such as a full heap, may be gone. One that fails again
@@ -89,9 +112,7 @@ final class FunctionRegistry {
     private void retryFailed(String function) {
         long startedNs = System.nanoTime();
         for (int left = failed.size();
-                left > 0
-                        && !owners.containsKey(function)
-                        && System.nanoTime() - startedNs < RETRY_NS;
+                left > 0 && loaded(function) == null && System.nanoTime() - startedNs < RETRY_NS;
                 left--) {
             String name = failed.keySet().iterator().next();
             loadStored(name, Objects.requireNonNull(failed.remove(name)), true, startedNs);
@@ -173,7 +194,7 @@ final class FunctionRegistry {
     /// {@return a function of this library that another library has too, or null}
     @Nullable String conflict(Library library) {
         for (String name : library.functions.keySet()) {
-            Library owner = owners.get(name);
+            Library owner = owners.get(registeredName(name));
             if (owner != null && !owner.name.equals(library.name)) {
                 return name;
             }
@@ -205,7 +226,10 @@ final class FunctionRegistry {
 
     private void register(Library library) {
         libraries.put(library.name, library);
-        library.functions.keySet().forEach(name -> owners.put(name, library));
+        for (String name : library.functions.keySet()) {
+            owners.put(name, library);
+            spellings.put(lowerCase(name), name);
+        }
         stats.functions = owners.size();
     }
 
@@ -216,6 +240,9 @@ final class FunctionRegistry {
             for (String function : old.functions.keySet()) {
                 owners.computeIfPresent(
                         function, (_, owner) -> owner.name.equals(name) ? null : owner);
+                if (!owners.containsKey(function)) {
+                    spellings.remove(lowerCase(function), function);
+                }
             }
             stats.functions = owners.size();
         }

@@ -3,6 +3,7 @@ package dev.dunlin.node.command.scripting;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.formats.codec.ConfigWords;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.scripting.FunctionRegistry.Function;
 import dev.dunlin.node.command.scripting.FunctionRegistry.Library;
@@ -155,10 +156,11 @@ final class LibraryLoader {
         if (!line.startsWith("#!")) {
             throw refusal("Missing library metadata");
         }
-        List<String> words = List.of(line.substring(2).strip().split("\\s+", -1));
+        List<String> words =
+                ConfigWords.splitBytes(line).orElseThrow(() -> refusal("Invalid library metadata"));
         String name = null;
         for (String word : words.subList(1, words.size())) {
-            if (!word.startsWith("name=")) {
+            if (!FunctionLibraries.isName(word)) {
                 throw refusal("Invalid metadata value given: " + word);
             }
             if (name != null) {
@@ -172,8 +174,9 @@ final class LibraryLoader {
         if (!isName(name)) {
             throw refusal(NAMES);
         }
-        if (!words.getFirst().equalsIgnoreCase("lua")) {
-            throw refusal("Engine '" + words.getFirst() + "' not found");
+        String engine = words.getFirst().substring("#!".length());
+        if (!engine.equalsIgnoreCase("lua")) {
+            throw refusal("Engine '" + engine + "' not found");
         }
         return name;
     }

@@ -53,17 +53,20 @@ final class RedisLibrary {
         Libraries.open(state);
         var redis = new LuaTable(state);
         state.globals.set(LuaString.of("redis"), redis);
+        // Valkey's name for the same table.
+        state.globals.set(LuaString.of("server"), redis);
         addConstants(redis);
-        add(redis, "call", arguments -> call(state, calls, arguments, true));
-        add(redis, "pcall", arguments -> call(state, calls, arguments, false));
+        addForCaller(redis, calls, "call", arguments -> call(state, calls, arguments, true));
+        addForCaller(redis, calls, "pcall", arguments -> call(state, calls, arguments, false));
         add(redis, "error_reply", arguments -> errorReply(state, arguments));
         add(redis, "status_reply", arguments -> statusReply(state, arguments));
         add(redis, "sha1hex", arguments -> sha1(state, arguments));
         add(redis, "log", arguments -> log(state, arguments));
-        add(redis, "setresp", arguments -> setProtocol(state, calls, arguments));
+        addForCaller(redis, calls, "setresp", arguments -> setProtocol(state, calls, arguments));
         add(redis, "replicate_commands", _ -> true);
-        add(redis, "set_repl", arguments -> setReplication(state, arguments));
-        add(redis, "acl_check_cmd", arguments -> checkCommand(state, calls, arguments));
+        addForCaller(redis, calls, "set_repl", arguments -> setReplication(state, arguments));
+        addForCaller(
+                redis, calls, "acl_check_cmd", arguments -> checkCommand(state, calls, arguments));
         add(redis, "breakpoint", _ -> false);
         add(redis, "debug", _ -> LuaFunction.NONE);
         replaceProtectedCall(state);
@@ -72,6 +75,20 @@ final class RedisLibrary {
 
     private static void add(LuaTable library, String name, Builtin.Body body) {
         library.set(LuaString.of(name), new Builtin(name, body));
+    }
+
+    /// Adds a function that the top level of a library cannot call. Redis does not have it there, which explains the error's text.
+    private static void addForCaller(
+            LuaTable library, ScriptCalls calls, String name, Builtin.Body body) {
+        add(
+                library,
+                name,
+                arguments -> {
+                    if (!calls.hasCaller()) {
+                        throw nonexistent(name);
+                    }
+                    return body.run(arguments);
+                });
     }
 
     private static void addConstants(LuaTable redis) {
@@ -286,10 +303,12 @@ final class RedisLibrary {
     }
 
     private static Object missing(Arguments arguments) {
-        throw LuaError.inBuiltin(
-                "Script attempted to access nonexistent global variable '"
-                        + arguments.string(1)
-                        + "'");
+        throw nonexistent(arguments.string(1).toString());
+    }
+
+    private static LuaError nonexistent(String name) {
+        return LuaError.inBuiltin(
+                "Script attempted to access nonexistent global variable '" + name + "'");
     }
 
     /// {@return a table of the arguments from `first` to before `end`}

@@ -70,6 +70,11 @@ final class ScriptCache {
         return scripts.get(sha1);
     }
 
+    /// Same as [#find], but it does not count as a use.
+    @Nullable Script peek(String sha1) {
+        return scripts.get(sha1);
+    }
+
     /// Adds a script if it is not known yet.
     ///
     /// @param keep whether it stays until SCRIPT FLUSH
@@ -142,7 +147,11 @@ final class ScriptCache {
         compiled.put(sha1, chunk);
     }
 
-    private static ScriptFlags flags(byte[] text) {
+    /// {@return the flags in the first line of a script}
+    ///
+    /// @param text the script, or its start up to the end of that line
+    /// @throws CommandException when the line is not valid
+    static ScriptFlags flags(byte[] text) {
         if (text.length < 2 || text[0] != '#' || text[1] != '!') {
             return ScriptFlags.NONE;
         }

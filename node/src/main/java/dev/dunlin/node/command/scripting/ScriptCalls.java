@@ -117,6 +117,11 @@ final class ScriptCalls {
         return old;
     }
 
+    /// {@return whether a script or function runs, and not the top level of a library}
+    boolean hasCaller() {
+        return run != null;
+    }
+
     Client client() {
         return client;
     }
@@ -125,16 +130,16 @@ final class ScriptCalls {
     ///
     /// Called on the script's thread, even for coroutines.
     @Nullable Object call(Object[] words) {
-        ScriptRun script = run;
-        if (script == null) {
-            return NOT_ALLOWED;
-        }
+        ScriptRun script = Objects.requireNonNull(run);
         RespError problem = bind(words);
         Command command = problem == null ? ctx.services().commands().find(args) : null;
         if (problem == null) {
             problem = refusal(script, command);
         }
         if (problem != null) {
+            if (command != null) {
+                command.countRejected();
+            }
             ctx.services().stats().countError(problem);
             return problem;
         }
@@ -165,6 +170,9 @@ final class ScriptCalls {
         RespError refusal = ctx.runner().refusalInScript(client, command, args, script.hasWritten);
         if (refusal == RespError.OOM && script.flags.has("allow-oom")) {
             refusal = null;
+        }
+        if (refusal == null && !client.fromPrimary() && !script.staysInSlot(command, args)) {
+            refusal = RespError.CROSS_SLOT_IN_SCRIPT;
         }
         script.hasWritten |= writes && refusal == null;
         return refusal;
@@ -257,8 +265,7 @@ final class ScriptCalls {
 
     /// {@return whether the script's user may run a command, for `redis.acl_check_cmd`; null when there is no such command}
     @Nullable Boolean isAllowed(Object[] words) {
-        Command command =
-                run != null && bind(words) == null ? ctx.services().commands().find(args) : null;
+        Command command = bind(words) == null ? ctx.services().commands().find(args) : null;
         return command == null ? null : ctx.access().allows(client, command, args);
     }
 }

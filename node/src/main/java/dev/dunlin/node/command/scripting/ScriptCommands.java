@@ -14,11 +14,13 @@ import static dev.dunlin.node.command.args.Flag.SKIP_MONITOR;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static dev.dunlin.node.command.scripting.Scripting.guarded;
 
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Handler;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.command.scripting.ScriptCache.Script;
@@ -66,10 +68,10 @@ public final class ScriptCommands {
         KeySpec read = KeySpec.numbered(2, "RO", "access");
         return List.of(
         //       name            arity  keys   handler              category     flags
-        command("eval",          -3,    write, eval(false, false),  "scripting", NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS, MAY_REPLICATE).runningScripts(),
-        command("evalsha",       -3,    write, eval(true, false),   "scripting", NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS, MAY_REPLICATE).runningScripts(),
-        command("eval_ro",       -3,    read,  eval(false, true),   "scripting", READONLY, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS).runningScripts(),
-        command("evalsha_ro",    -3,    read,  eval(true, true),    "scripting", READONLY, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS).runningScripts(),
+        command("eval",          -3,    write, eval(false, false),  "scripting", NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS, MAY_REPLICATE).runningScripts(flags(false, false)),
+        command("evalsha",       -3,    write, eval(true, false),   "scripting", NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS, MAY_REPLICATE).runningScripts(flags(true, false)),
+        command("eval_ro",       -3,    read,  eval(false, true),   "scripting", READONLY, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS).runningScripts(flags(false, true)),
+        command("evalsha_ro",    -3,    read,  eval(true, true),    "scripting", READONLY, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS).runningScripts(flags(true, true)),
         container("script",      -2, "", List.of(
             command("script|debug",   3, ScriptCommands::debug,     "scripting", NOSCRIPT),
             command("script|exists", -3, this::exists,              "scripting", NOSCRIPT),
@@ -92,10 +94,44 @@ public final class ScriptCommands {
         return known;
     }
 
+    private Command.CallFlags flags(boolean bySha1, boolean readOnly) {
+        return args -> {
+            try {
+                ScriptFlags flags = bySha1 ? cachedFlags(args) : ScriptCache.flags(firstLine(args));
+                return flags == null ? null : flags.ofCall(readOnly);
+            } catch (CommandException _) {
+                // The handler reports a first line that is not valid.
+                return null;
+            }
+        };
+    }
+
+    private @Nullable ScriptFlags cachedFlags(Args args) {
+        Script script = args.bytes(1) == SHA1_CHARS ? cache.peek(sha1(args, 1)) : null;
+        return script == null ? null : script.flags();
+    }
+
+    /// {@return the first line of the script with its line end if it starts with `#`, else nothing}
+    private static byte[] firstLine(Args args) {
+        long text = args.address(1);
+        int bytesMax = Math.min(args.bytes(1), ScriptCache.FIRST_LINE_BYTES_MAX + 1);
+        int bytes = 0;
+        if (bytesMax > 0 && Memory.getByte(text) == '#') {
+            do {
+                bytes++;
+            } while (bytes < bytesMax && Memory.getByte(text + bytes - 1) != '\n');
+        }
+        return HeapRoom.copy(text, bytes);
+    }
+
+    private static String sha1(Args args, int argument) {
+        return args.text(argument).toLowerCase(Locale.ROOT);
+    }
+
     private Handler eval(boolean bySha1, boolean readOnly) {
         return guarded((ctx, args, reply) -> {
             ctx.monitors().showScript(ctx.client(), args, ctx.unixMs());
-            int firstArgument = 3 + keyCount(args);
+            int firstArgument = 3 + keyCount(args, RespError.NOT_AN_INTEGER);
             LuaState environment = state(ctx);
             Script script = bySha1 ? require(args, 1) : add(ctx, args, 1, false);
             LuaFunction code = cache.code(script, known -> compile(ctx, known));
@@ -106,6 +142,7 @@ public final class ScriptCommands {
                 environment.globals.set(
                         ARGV, RedisLibrary.table(environment, args, firstArgument, args.count()));
                 var run = new ScriptRun(script.sha1(), false, script.flags(), readOnly, List.of());
+                run.declareKeys(args, firstArgument);
                 scripting.runner(ctx).run(environment, run, code, LuaFunction.NONE, reply);
             } finally {
                 // Long arguments must not stay on the heap. Nil would let other keys take their
@@ -143,8 +180,8 @@ public final class ScriptCommands {
     /// {@return how many keys the command names}
     ///
     /// @throws CommandException when there are fewer arguments, or it is not a number
-    static int keyCount(Args args) {
-        long keys = args.longAt(2);
+    static int keyCount(Args args, RespError notANumber) {
+        long keys = args.longAt(2, notANumber);
         if (keys > args.count() - 3) {
             throw new CommandException(TOO_MANY_KEYS);
         }
@@ -156,9 +193,7 @@ public final class ScriptCommands {
 
     /// {@return the script whose SHA-1 is in this argument, null when it is not known}
     private @Nullable Script find(Args args, int argument) {
-        return args.bytes(argument) == SHA1_CHARS
-                ? cache.find(args.text(argument).toLowerCase(Locale.ROOT))
-                : null;
+        return args.bytes(argument) == SHA1_CHARS ? cache.find(sha1(args, argument)) : null;
     }
 
     private Script require(Args args, int argument) {

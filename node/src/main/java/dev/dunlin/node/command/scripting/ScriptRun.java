@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.scripting;
 
+import dev.dunlin.node.command.Command;
+import dev.dunlin.node.command.args.Args;
 import java.util.List;
 
 /// One call of a script or function, one compilation, or one load of a library.
 final class ScriptRun {
+    /// The position of the first key in EVAL and FCALL.
+    private static final int FIRST_KEY = 3;
+
     final String name;
     final boolean isFunction;
 
@@ -24,6 +29,9 @@ final class ScriptRun {
 
     boolean killed;
 
+    /// The slot of the first key that it has declared or used; -1 until then.
+    private int slot = -1;
+
     /// @param name SHA-1 of the script, or the function's name
     ScriptRun(
             String name,
@@ -42,6 +50,29 @@ final class ScriptRun {
     /// {@return a run that calls no commands: the compilation of a script, or the load of a library}
     static ScriptRun withoutCommands(String name, boolean isFunction) {
         return new ScriptRun(name, isFunction, ScriptFlags.NONE, true, List.of());
+    }
+
+    /// Notes the keys in the client's command, which end before `firstArgument`.
+    void declareKeys(Args args, int firstArgument) {
+        if (firstArgument > FIRST_KEY && flags.needsOneSlot()) {
+            slot = args.slot(FIRST_KEY);
+        }
+    }
+
+    /// {@return whether the keys of a command are in the slot of all earlier keys, or need not be} Without a cluster there is one slot.
+    boolean staysInSlot(Command called, Args args) {
+        if (!flags.needsOneSlot()) {
+            return true;
+        }
+        boolean[] stays = {true};
+        called.forEachKey(
+                args,
+                key -> {
+                    int its = args.slot(key);
+                    slot = slot < 0 ? its : slot;
+                    stays[0] &= its == slot;
+                });
+        return stays[0];
     }
 
     boolean mayOnlyRead() {
