@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /// DEBUG: lets tests look into a node, block it or crash it. An operator must allow it first (`enable-debug-command`).
 ///
-/// Thread: handlers run on the node's loop. DEBUG SLEEP and DEBUG RELOAD block it until they are done,
+/// Thread: handlers run on the node's loop. DEBUG SLEEP, POPULATE and RELOAD block it until they are done,
 /// as in Redis; the others do not.
 public final class DebugCommands {
     private static final Logger LOG = LoggerFactory.getLogger(DebugCommands.class);
@@ -101,6 +101,17 @@ public final class DebugCommands {
                 require(args, 3);
                 LOG.warn("DEBUG LOG: {}", args.text(2));
                 reply.ok();
+            }
+            case "populate" -> {
+                if (args.count() < 3 || args.count() > 5) {
+                    throw unknown(args);
+                }
+                DebugPopulate.run(ctx, args);
+                reply.ok();
+            }
+            case "protocol" -> {
+                require(args, 3);
+                DebugProtocol.reply(ctx, args.text(2), reply);
             }
             case "reload" -> reload(ctx, args, reply);
             case "set-active-expire" -> {
@@ -226,6 +237,13 @@ public final class DebugCommands {
                         "    Show low level info about `key` and associated value.",
                         "PANIC",
                         "    Crash the server simulating a panic.",
+                        "POPULATE <count> [<prefix>] [<size>]",
+                        "    Create the strings <prefix>:0, <prefix>:1 and so on, unless they exist. The",
+                        "    default prefix is 'key'. Values are cut or padded to <size> bytes. Needs a",
+                        "    standalone primary without replicas and without an append-only file.",
+                        "PROTOCOL <type>",
+                        "    Send a sample reply of one type: string, integer, double, bignum, null,",
+                        "    array, set, map, attrib, push, verbatim, true or false.",
                         "RELOAD [option ...]",
                         "    Save the RDB on disk and reload it back to memory. Valid <option> values:",
                         "    * MERGE: conflicting keys will be loaded from RDB.",
