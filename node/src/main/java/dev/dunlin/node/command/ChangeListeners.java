@@ -260,7 +260,11 @@ public final class ChangeListeners {
     /// Remembers which keys a client has read.
     void track(Command command, Args args) {
         Tracker tracker = ctx.client().tracker();
-        if (tracker != null && command.has(Flag.READONLY) && tracker.remembers()) {
+        // The keys of a script are remembered by the commands that it calls.
+        if (tracker != null
+                && command.has(Flag.READONLY)
+                && !command.runsScripts(ctx.client())
+                && tracker.remembers()) {
             command.forEachKey(
                     args,
                     key -> {

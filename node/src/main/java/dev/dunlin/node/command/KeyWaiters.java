@@ -9,6 +9,7 @@ import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.loop.Timer;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.node.tracking.Tracker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.util.ArrayList;
@@ -208,6 +209,11 @@ public final class KeyWaiters {
         reply.begin(waiter.client.resp3());
         try {
             runner.retry(waiter.client, waiter.command.command(), args, reply);
+            Tracker tracker = waiter.client.tracker();
+            if (tracker != null && !waiter.asksAgain && !waiter.client.wantsNoReply()) {
+                // As for a command that has not waited, invalidations follow the reply.
+                var _ = tracker.writeWaiting(reply);
+            }
         } catch (RuntimeException | Error e) {
             // The next client must not get the part that was written.
             reply.finish(ByteBuf::release);

@@ -84,6 +84,7 @@ public final class Tracking {
     /// Sets `tracking-table-max-keys`; 0 for no limit but that of the heap.
     public void keysMax(long keys) {
         keysMax = keys == 0 ? Long.MAX_VALUE : keys;
+        shrink();
     }
 
     /// {@return whether no client uses tracking} Writes check this first, because then they need not copy the key.
@@ -159,7 +160,12 @@ public final class Tracking {
             items += known.size() - before;
             heap.charge((long) ITEM_BYTES * (known.size() - before));
         }
-        while (readers.size() > keysMax || heap.shouldShrink()) {
+        shrink();
+    }
+
+    /// Invalidates the oldest keys until the table is within its limits.
+    private void shrink() {
+        while (!readers.isEmpty() && (readers.size() > keysMax || heap.shouldShrink())) {
             Bytes oldest = readers.keySet().iterator().next();
             tellReaders(oldest, null);
         }

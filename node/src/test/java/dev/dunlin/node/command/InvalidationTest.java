@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.node.server.Node;
+import dev.dunlin.node.server.TestNodes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Which invalidations a client with CLIENT TRACKING gets, and in which order, as in Redis 8.8.
+@Timeout(60)
+class InvalidationTest {
+    @TempDir private Path dir;
+    private Node node;
+    private RespConnection cache;
+
+    @BeforeEach
+    void start() throws Exception {
+        node = TestNodes.start(dir);
+        cache = new RespConnection(node.port());
+        cache.call("HELLO", "3");
+        cache.call("CLIENT", "TRACKING", "ON");
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        cache.close();
+        node.close();
+    }
+
+    private String nextInvalidatedKey() throws IOException {
+        Reply push = cache.read();
+        assertThat(push.type()).isEqualTo('>');
+        return push.elements().getLast().elements().getFirst().string();
+    }
+
+    @Test
+    void givenAReadOnlyScript_whenItsKeysChange_thenOnlyThoseThatItReadAreInvalidated()
+            throws IOException {
+        cache.call("EVAL_RO", "return redis.call('get', KEYS[2])", "2", "unread", "read");
+
+        TestNodes.ask(node, "MSET", "unread", "1", "read", "1");
+
+        assertThat(nextInvalidatedKey()).isEqualTo("read");
+    }
+
+    @Test
+    void givenTrackedKeys_whenTheLimitIsLowered_thenTheOldestAreInvalidated() throws IOException {
+        cache.call("MGET", "k1", "k2", "k3");
+
+        TestNodes.ask(node, "CONFIG", "SET", "tracking-table-max-keys", "1");
+
+        assertThat(TestNodes.info(node, "tracking_total_keys")).isEqualTo("1");
+        assertThat(List.of(nextInvalidatedKey(), nextInvalidatedKey())).containsExactly("k1", "k2");
+    }
+
+    @Test
+    void givenABlockedClient_whenItsCommandChangesATrackedKey_thenTheReplyComesFirst()
+            throws IOException {
+        cache.call("LRANGE", "target", "0", "-1");
+        cache.sendRaw("BLMOVE source target LEFT LEFT 0\r\n");
+        TestNodes.await(
+                "the client is blocked",
+                30,
+                () -> TestNodes.info(node, "blocked_clients").equals("1"));
+
+        TestNodes.ask(node, "RPUSH", "source", "v");
+
+        assertThat(cache.read().string()).isEqualTo("v");
+        assertThat(nextInvalidatedKey()).isEqualTo("target");
+    }
+}
