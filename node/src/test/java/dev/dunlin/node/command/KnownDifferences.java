@@ -83,6 +83,9 @@ final class KnownDifferences {
             // Scripts may use BLOCK, which does not wait there.
             new Known(REDIS_7_0, "xread xreadgroup", (c, o, t) -> t.text().contains("not allowed with BLOCK option from scripts")),
 
+            // 7.0 miscounts a group's `entries-read` and `lag` when unread entries are trimmed or deleted; Dunlin counts as Redis 8.8.
+            new Known(REDIS_7_0, "xinfo", (c, o, t) -> StreamDifferences.sameButMiscounted(c, o, t)),
+
             // What later servers changed; Dunlin does as 7.2.
             // They refuse a cursor that is not a plain number, such as an empty one.
             new Known(LATER, "scan hscan sscan zscan", (c, o, t) -> t.text().equals("ERR invalid cursor") && !cursor(c).matches("0|[1-9][0-9]{0,18}")),
@@ -112,7 +115,7 @@ final class KnownDifferences {
             new Known(REDIS_8, "geo*", (c, o, t) -> sameNumbers(o, t)),
             // LSET takes only the lower half of an index for a small list, and changes the element there.
             new Known(LATER, "lset", (c, o, t) -> o.text().equals("ERR index out of range") && t.text().equals("OK") && c.get(2).length() > 9),
-            // Groups count their entries anew when others are deleted, where 7.2 may say that a group is -1 entries behind.
+            // They lower an ENTRIESREAD that is above the number of entries ever added.
             // Trimming with DELREF or ACKED is logged as XDEL here, and so also remembers the highest deleted id.
             new Known(LATER, "xinfo", (c, o, t) -> StreamDifferences.sameButLag(o, t)),
 
@@ -261,11 +264,7 @@ final class KnownDifferences {
         }
         for (int i = 0; i < 14; i++) {
             Reply their = theirs.elements().get(i);
-            boolean free =
-                    i == 3
-                            || i == 7
-                            || their.string().equals("valkey")
-                            || !their.elements().isEmpty();
+            boolean free = i == 3 || i == 7 || their.string().equals("valkey") || i == 13;
             if (free
                     ? ours.elements().get(i).type() != their.type()
                     : !ours.elements().get(i).equals(their)) {

@@ -28,6 +28,7 @@ class RecordedRepliesTest {
             strings = {
                 "redis-8.2.txt",
                 "redis-8.2-vectors.txt",
+                "redis-8.8-stream-lag.txt",
                 "valkey-9.1.txt",
                 "redisbloom-bf.txt",
                 "redisbloom-cms.txt",

@@ -2,6 +2,7 @@
 package dev.dunlin.node.command;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -66,6 +67,54 @@ final class StreamDifferences {
         };
     }
 
+    /// {@return whether two replies to XINFO differ only in the counters of groups that 7.0 gets wrong}
+    ///
+    /// 7.0 adds one to `entries-read` for each delivery, even if the group has skipped entries that were trimmed or deleted. Its `lag` is then wrong
+    /// too. `redis-8.8-stream-lag.txt` has the right numbers.
+    static boolean sameButMiscounted(List<String> command, Reply ours, Reply theirs) {
+        if (ours.isError() || ours.type() != theirs.type()) {
+            return false;
+        }
+        Set<String> counters = Set.of("entries-read", "lag");
+        return acceptableInfo(command, without(ours, counters), without(theirs, counters));
+    }
+
+    /// {@return whether two replies to XINFO STREAM FULL describe copies of one stream}
+    ///
+    /// A group that is before the first entry has the stream's length as its `lag`. In 7.0 the trimmed entries count as well.
+    static boolean sameCopy(Reply left, Reply right) {
+        return sameInfo(withoutLagAfterTrim(left), withoutLagAfterTrim(right));
+    }
+
+    private static Reply withoutLagAfterTrim(Reply stream) {
+        if (stream.isError()) {
+            return stream;
+        }
+        boolean empty = field(stream, "length").integer() == 0;
+        Reply first = field(stream, "recorded-first-entry-id");
+        Reply groups = field(stream, "groups");
+        List<Reply> kept =
+                groups.elements().stream()
+                        .map(group ->
+                                empty || isBefore(field(group, "last-delivered-id"), first)
+                                        ? without(group, Set.of("lag"))
+                                        : group)
+                        .toList();
+        List<Reply> fields = new ArrayList<>(without(stream, Set.of("groups")).elements());
+        fields.add(new Reply(groups.type(), groups.text(), kept));
+        return new Reply(stream.type(), stream.text(), fields);
+    }
+
+    private static boolean isBefore(Reply id, Reply other) {
+        return Arrays.compareUnsigned(idParts(id), idParts(other)) < 0;
+    }
+
+    private static long[] idParts(Reply id) {
+        return Arrays.stream(id.string().split("-", -1))
+                .mapToLong(Long::parseUnsignedLong)
+                .toArray();
+    }
+
     /// {@return whether they differ only in what is known about deleted entries, and so in how far groups are behind}
     static boolean sameButLag(Reply ours, Reply theirs) {
         // They may keep an empty block.
@@ -77,7 +126,7 @@ final class StreamDifferences {
     }
 
     /// {@return whether two replies to XINFO STREAM describe the same stream}
-    static boolean sameInfo(Reply ours, Reply theirs) {
+    private static boolean sameInfo(Reply ours, Reply theirs) {
         return plain(ours).toString().equals(plain(theirs).toString());
     }
 

@@ -113,7 +113,7 @@ class StreamReplicationTest {
         List<String> question = List.of("XINFO", "STREAM", key, "FULL", "COUNT", "0");
         Reply expected = left.call(question);
         Reply actual = right.call(question);
-        assertThat(StreamDifferences.sameInfo(actual, expected))
+        assertThat(StreamDifferences.sameCopy(actual, expected))
                 .as("-Dseed=%d: %s, expected %s", SEED, actual, expected)
                 .isTrue();
     }

@@ -338,11 +338,16 @@ public final class StreamReadCommands {
     /// Advances a group to an entry, and counts the entries it has read as Redis does.
     private static void advance(StreamValue stream, int group, StreamId id) {
         StreamGroups groups = stream.groups();
-        if (id.comparedTo(groups.lastId(group, new StreamId())) <= 0) {
+        StreamId last = groups.lastId(group, new StreamId());
+        if (id.comparedTo(last) <= 0) {
             return;
         }
         long read = groups.entriesRead(group);
-        if (read != StreamGroups.UNKNOWN && !stream.mayHaveDeletedFrom(id.ms(), id.seq())) {
+        // If entries were trimmed or deleted ahead of the group, adding one would miss them.
+        boolean maySkip =
+                stream.startsAfter(last.ms(), last.seq())
+                        || stream.mayHaveDeletedFrom(last.ms(), last.seq());
+        if (read != StreamGroups.UNKNOWN && !maySkip) {
             groups.entriesRead(group, read + 1);
         } else if (stream.entriesAdded() > 0) {
             groups.entriesRead(group, stream.entriesUpTo(id.ms(), id.seq()));

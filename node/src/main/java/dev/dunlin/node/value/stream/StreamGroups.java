@@ -230,12 +230,16 @@ public final class StreamGroups {
     /// {@return how many entries the group still has to read, or [#UNKNOWN_LAG]}
     public long lag(int group) {
         long added = owner().entriesAdded();
-        if (added == 0) {
+        if (added == 0 || owner().length() == 0) {
             return 0;
         }
         long at = value(group) + StreamLayout.GROUP_LAST_ID;
         long ms = Memory.getLong(at);
         long seq = Memory.getLong(at + StreamLayout.SEQUENCE);
+        if (owner().startsAfter(ms, seq) && !owner().mayHaveDeletedFrom(ms, seq)) {
+            // Entries that were trimmed before the group read them do not count.
+            return owner().length();
+        }
         long read = entriesRead(group);
         if (read == UNKNOWN || owner().mayHaveDeletedFrom(ms, seq)) {
             read = owner().entriesUpTo(ms, seq);

@@ -253,6 +253,12 @@ public final class StreamValue extends OpenValue<StreamValue> {
         return StreamGroups.UNKNOWN;
     }
 
+    /// {@return whether the first entry has a higher id than this one}
+    public boolean startsAfter(long ms, long seq) {
+        firstId(wanted);
+        return wanted.comparedTo(ms, seq) > 0;
+    }
+
     /// {@return whether any entries after the first one and from this id on may have been deleted}
     public boolean mayHaveDeletedFrom(long ms, long seq) {
         firstId(wanted);
