@@ -43,6 +43,10 @@ final class Declarations {
                 throw new IOException(
                         place + " should start with user keyword followed by the username");
             }
+            if (all.declared.containsKey(words.get(1))) {
+                throw new IOException(
+                        "WARNING: Duplicate user '" + words.get(1) + "' found on line " + (i + 1));
+            }
             all.add(words.subList(1, words.size()), place);
         }
         return all.declared;

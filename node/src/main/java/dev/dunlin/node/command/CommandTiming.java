@@ -150,6 +150,10 @@ public final class CommandTiming {
             if (!alone) {
                 observation.loop().commandsRan(spentNs);
             }
+            if (settingsSeen != settings.changes()) {
+                // As in Redis, a new threshold already applies to the CONFIG SET that sets it.
+                readSettings();
+            }
             note(client, command, args, spentNs, unixMs);
             load.add(client, command, args, spentNs, reply.bytesSince(mark));
             // The command may have been one that turns counting on or off.

@@ -72,6 +72,11 @@ public final class Database {
         return expiring.size();
     }
 
+    /// {@return how many hashes have field TTLs, or have had some}
+    public int timedCount() {
+        return timed.size();
+    }
+
     /// {@return how many keys the slot has}
     public int slotSize(int slot) {
         return roots[slot] == Allocator.NULL ? 0 : index.size(roots[slot]);

@@ -225,6 +225,11 @@ public final class Keyspace implements AutoCloseable {
         return reclaimer.freed();
     }
 
+    /// Sets [#freedEntries] to zero, for CONFIG RESETSTAT.
+    public void resetFreedEntries() {
+        reclaimer.resetFreed();
+    }
+
     /// Frees a slice of what was dropped.
     ///
     /// @return whether everything is freed

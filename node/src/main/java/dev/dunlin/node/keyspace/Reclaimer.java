@@ -90,6 +90,10 @@ final class Reclaimer {
         return freed;
     }
 
+    void resetFreed() {
+        freed = 0;
+    }
+
     /// Frees about `entriesMax` entries.
     ///
     /// @return whether everything is freed

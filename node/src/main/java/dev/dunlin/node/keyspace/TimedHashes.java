@@ -35,6 +35,10 @@ final class TimedHashes implements Garbage {
         return heap == Allocator.NULL ? Allocator.NULL : heaps.first(heap);
     }
 
+    int size() {
+        return heap == Allocator.NULL ? 0 : heaps.size(heap);
+    }
+
     void add(int ref, long dueMs) {
         if (heap == Allocator.NULL) {
             heap = heaps.create();

@@ -123,7 +123,7 @@ final class NodeMetrics {
     }
 
     private static void keys(Metrics page, List<InfoFacts.Keys> inUse, InfoFacts.Stats stats) {
-        List<InfoFacts.Keys> databases = inUse.isEmpty() ? List.of(new InfoFacts.Keys(0, 0, 0, 0)) : inUse;
+        List<InfoFacts.Keys> databases = inUse.isEmpty() ? List.of(new InfoFacts.Keys(0, 0, 0, 0, 0)) : inUse;
         page.gauges("redis_db_keys", by("db", databases, NodeMetrics::database, InfoFacts.Keys::keys), "Keys in each database.");
         page.gauges("redis_db_keys_expiring", by("db", databases, NodeMetrics::database, InfoFacts.Keys::expiring),
                 "Keys that have a TTL.");

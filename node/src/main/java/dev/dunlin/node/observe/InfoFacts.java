@@ -298,5 +298,6 @@ public interface InfoFacts {
             long failed,
             @Nullable LatencyHistogram histogram) {}
 
-    record Keys(int database, long keys, long expiring, long averageTtlMs) {}
+    record Keys(
+            int database, long keys, long expiring, long averageTtlMs, long hashesWithFieldTtls) {}
 }

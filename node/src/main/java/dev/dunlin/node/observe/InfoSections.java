@@ -39,7 +39,7 @@ public final class InfoSections {
             case STATS -> stats(text, facts.stats());
             case REPLICATION -> text.lines(facts.replication());
             case CPU -> cpu(text, facts.cpu());
-            case MODULES -> {}
+            case MODULES -> modules(text);
             case LATENCYSTATS ->
                     facts.commands()
                             .forEach(command -> latency(text, command, facts.latencyPercentiles()));
@@ -52,6 +52,18 @@ public final class InfoSections {
                                             "count=" + count));
             case CLUSTER -> cluster(text, facts.membership());
             case KEYSPACE -> facts.keyspace().forEach(keys -> keys(text, keys));
+        }
+    }
+
+    private static void modules(InfoText text) {
+        for (BuiltInModule module : BuiltInModule.values()) {
+            text.field(
+                    "module",
+                    "name="
+                            + module.moduleName()
+                            + ",ver="
+                            + module.version()
+                            + ",api=1,filters=0,usedby=[],using=[],options=[]");
         }
     }
 
@@ -318,6 +330,8 @@ public final class InfoSections {
                         + ",expires="
                         + keys.expiring()
                         + ",avg_ttl="
-                        + keys.averageTtlMs());
+                        + keys.averageTtlMs()
+                        + ",subexpiry="
+                        + keys.hashesWithFieldTtls());
     }
 }

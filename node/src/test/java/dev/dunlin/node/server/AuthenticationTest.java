@@ -74,7 +74,9 @@ class AuthenticationTest {
                     GET nothing
                     """);
 
-            assertThat(client.reply()).startsWith("[$server $redis $version ").endsWith(" []]");
+            assertThat(client.reply())
+                    .startsWith("[$server $redis $version ")
+                    .contains(" $modules [");
             assertThat(client.reply()).isEqualTo("$-1");
             assertThat(client.reply()).contains(" $proto :3 ");
             assertThat(client.reply()).isEqualTo("_");

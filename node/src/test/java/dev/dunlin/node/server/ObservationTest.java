@@ -7,6 +7,7 @@ import dev.dunlin.node.replication.RedisServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,7 @@ class ObservationTest {
                     "total_older_primaries",
                     "client_query_buffer_limit_disconnections",
                     "client_output_buffer_limit_disconnections",
+                    "module",
                     "availability_zone",
                     "dunlin_version");
 
@@ -331,6 +333,73 @@ class ObservationTest {
             assertThat(c.call("INFO", "stats"))
                     .containsPattern("\r\neventloop_duration_sum:[1-9]")
                     .containsPattern("\r\neventloop_duration_cmd_sum:[1-9]");
+        }
+    }
+
+    @Test
+    void givenBuiltInModules_whenAToolLooksForThem_thenTheyHaveTheNamesOfRedis() {
+        String modules =
+                "[[$name $bf $ver :20802 $path $ $args []] [$name $vectorset $ver :1 $path $ $args []]]";
+        try (var c = new RawConnection(node.port())) {
+            assertThat(c.call("MODULE", "LIST")).isEqualTo(modules);
+            assertThat(c.call("HELLO", "2")).endsWith("$modules " + modules + "]");
+            assertThat(c.call("INFO", "modules"))
+                    .contains("\nmodule:name=bf,ver=20802,", "\nmodule:name=vectorset,ver=1,");
+            assertThat(
+                            c.call("COMMAND", "LIST", "FILTERBY", "MODULE", "bf")
+                                    .toLowerCase(Locale.ROOT))
+                    .contains("$bf.add", "$cf.add", "$cms.query", "$topk.add", "$tdigest.add")
+                    .doesNotContain("$vadd", "$get");
+            assertThat(
+                            c.call("COMMAND", "LIST", "FILTERBY", "MODULE", "VectorSet")
+                                    .toLowerCase(Locale.ROOT))
+                    .contains("$vadd")
+                    .doesNotContain("$bf.add");
+        }
+    }
+
+    @Test
+    void givenFieldTtls_whenInfoIsAsked_thenSubexpiryCountsTheHashes() {
+        try (var c = new RawConnection(node.port())) {
+            c.call("HSET", "h", "a", "1", "b", "2");
+            c.call("HSET", "plain", "a", "1");
+            c.call("HEXPIRE", "h", "1000", "FIELDS", "2", "a", "b");
+            assertThat(c.call("INFO", "keyspace"))
+                    .contains("db0:keys=2,expires=0,avg_ttl=0,subexpiry=1\r\n");
+
+            c.call("DEL", "h");
+            assertThat(c.call("INFO", "keyspace")).contains(",subexpiry=0\r\n");
+        }
+    }
+
+    @Test
+    void givenLazilyFreedObjects_whenStatisticsAreReset_thenTheirCountIsZero() {
+        TestNodes.ask(node, "DEBUG", "POPULATE", "1000");
+        TestNodes.ask(node, "FLUSHDB", "ASYNC");
+        TestNodes.await(
+                "the keys are freed",
+                30,
+                () -> !TestNodes.info(node, "lazyfreed_objects").equals("0"));
+
+        // The rest of the database may be freed after a reset.
+        TestNodes.await(
+                "the count is reset",
+                30,
+                () -> {
+                    TestNodes.ask(node, "CONFIG", "RESETSTAT");
+                    return TestNodes.info(node, "lazyfreed_objects").equals("0");
+                });
+    }
+
+    @Test
+    void givenASlowlogOfAllCommands_whenItIsTurnedOff_thenThatCommandIsNotLogged() {
+        try (var c = new RawConnection(node.port())) {
+            c.call("CONFIG", "SET", "slowlog-log-slower-than", "0");
+            c.call("SLOWLOG", "RESET");
+
+            c.call("CONFIG", "SET", "slowlog-log-slower-than", "-1");
+
+            assertThat(c.call("SLOWLOG", "GET")).contains("$RESET").doesNotContain("$CONFIG");
         }
     }
 

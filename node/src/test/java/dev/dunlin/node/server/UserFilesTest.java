@@ -123,6 +123,18 @@ class UserFilesTest {
     }
 
     @Test
+    void givenAUserTwiceInTheFile_whenItIsLoaded_thenTheErrorIsThatOfRedis() throws Exception {
+        write("users", "");
+        try (var node = start("aclfile users")) {
+            write("users", "user al on\nuser al off\n");
+
+            assertThat(TestNodes.ask(node, "ACL", "LOAD"))
+                    .isEqualTo(
+                            "-ERR WARNING: Duplicate user 'al' found on line 2. WARNING: ACL errors detected, no change to the previously active ACL rules was performed");
+        }
+    }
+
+    @Test
     void givenAPasswordLineLikeAComment_whenTheNodeStarts_thenItWarnsAndAcceptsIt()
             throws Exception {
         write("password", "# rotated in March\nsecret\n");

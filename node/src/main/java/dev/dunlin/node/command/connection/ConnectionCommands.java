@@ -17,6 +17,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Reach;
 import dev.dunlin.node.command.args.Secrets;
+import dev.dunlin.node.command.support.ModuleList;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Version;
 import dev.dunlin.node.resp.ReplyWriter;
@@ -129,7 +130,7 @@ public final class ConnectionCommands {
         reply.bulk("role");
         reply.bulk(services.replication().primary().isPresent() ? "replica" : "master");
         reply.bulk("modules");
-        reply.array(0);
+        ModuleList.write(reply);
         if (!zone.isEmpty()) {
             reply.bulk("availability_zone");
             reply.bulk(zone);

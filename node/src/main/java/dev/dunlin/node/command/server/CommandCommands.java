@@ -16,6 +16,7 @@ import dev.dunlin.node.command.docs.CommandDocs;
 import dev.dunlin.node.command.docs.CommandRows;
 import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.command.support.TextGlob;
+import dev.dunlin.node.observe.BuiltInModule;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;
@@ -118,7 +119,11 @@ public final class CommandCommands {
         }
         String value = args.text(4).toLowerCase(Locale.ROOT);
         if (args.is(3, "module")) {
-            // There are no modules, so no command comes from one.
+            for (BuiltInModule module : BuiltInModule.values()) {
+                if (module.moduleName().equals(value)) {
+                    return command -> command.has(Flag.MODULE) && module.hasCommand(command.name());
+                }
+            }
             return any -> false;
         }
         if (args.is(3, "aclcat")) {

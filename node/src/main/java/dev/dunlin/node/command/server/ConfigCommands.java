@@ -202,6 +202,7 @@ public final class ConfigCommands {
     private static void resetStat(CommandContext ctx, Args args, ReplyWriter reply) {
         NodeServices services = ctx.services();
         services.stats().reset();
+        ctx.keyspace().resetFreedEntries();
         services.replication().stats().reset();
         services.commands().allRows().forEach(Command::resetCounters);
         services.observation().reset(ctx.keyspace().usedBytes());

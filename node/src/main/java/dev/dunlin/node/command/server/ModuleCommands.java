@@ -14,11 +14,12 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.docs.HelpText;
+import dev.dunlin.node.command.support.ModuleList;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.List;
 
-/// MODULE, which tools ask for what a server has. A node has no modules, and refuses to load any.
+/// MODULE, which tools ask for what a server has. A node lists its built-in modules, and refuses to load others.
 ///
 /// Thread: handlers run on the node's loop and never block.
 public final class ModuleCommands {
@@ -43,7 +44,7 @@ public final class ModuleCommands {
     // spotless:on
 
     private static void list(CommandContext ctx, Args args, ReplyWriter reply) {
-        reply.array(0);
+        ModuleList.write(reply);
     }
 
     private static void refuse(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -347,7 +347,8 @@ public final class NodeFacts implements InfoFacts {
                                 i,
                                 database.size(),
                                 database.expiringCount(),
-                                averageTtlMs(database)));
+                                averageTtlMs(database),
+                                database.timedCount()));
             }
         }
         return all;
