@@ -28,10 +28,10 @@ class CompatibilityTest {
             Map.ofEntries(
                     Map.entry(
                             "debug",
-                            "what tests need: `DIGEST`, `DIGEST-VALUE`, `OBJECT`, `SLEEP`, `SET-ACTIVE-EXPIRE`, `ERROR`, `RELOAD`, `LOADAOF`, `LOG`, `PANIC`, `ASSERT`"),
+                            "what tests need: `DIGEST`, `DIGEST-VALUE`, `OBJECT`, `SLEEP`, `SET-ACTIVE-EXPIRE`, `ERROR`, `RELOAD`, `LOADAOF`, `LOG`, `PANIC`, `ASSERT`, `PROTOCOL`, and [`POPULATE`](limits.md#debug-populate)"),
                     Map.entry(
                             "eval",
-                            "`redis.set_repl` accepts only `redis.REPL_ALL`; `redis.breakpoint` and `redis.debug` do nothing"),
+                            "`redis.set_repl` accepts only `redis.REPL_ALL`; `redis.breakpoint` and `redis.debug` do nothing; `server` is the same table as `redis`, without Valkey's version constants; in a transaction, a script without keys may use another slot than the transaction"),
                     Map.entry(
                             "flushall",
                             "`SYNC` and `ASYNC` are the same: keys are gone at once, memory is freed in slices"),
@@ -77,6 +77,13 @@ class CompatibilityTest {
                     Map.entry(
                             "geosearch",
                             "`BYPOLYGON` is Valkey's; without `ASC`, `DESC` or `COUNT` its places come in another order, and `ANY` can choose others"),
+                    Map.entry("module|list", "lists the built-in features `bf` and `vectorset`"),
+                    Map.entry(
+                            "function|load",
+                            "the top level of a library may use Lua's standard libraries, which Redis refuses"),
+                    Map.entry(
+                            "xgroup|setid",
+                            "an `ENTRIESREAD` above the number of added entries is kept, where Redis 8.8 lowers it"),
                     Map.entry("vrange", "each call looks at every element of the set"),
                     Map.entry(
                             "unlink",
