@@ -35,7 +35,7 @@ final class NodeDuties {
                 .add("slot migrations", parts.slotMigrator::checkProgress)
                 .add("shutdown", () -> parts.shutdown.check(parts.loop.steadyMs()))
                 .add("held commands", parts::retryHeld)
-                .add("blocked clients", () -> parts.runner.checkBlocked(parts.loop.unixMs()))
+                .add("blocked clients", () -> checkBlocked(parts))
                 .add("slow readers", this::dropSlowReaders)
                 .add("idle clients", () -> idleClients.tick(parts.loop.steadyMs()))
                 .add("certificates and secrets", parts.network::tick)
@@ -84,5 +84,10 @@ final class NodeDuties {
         if (parts.hotSettings.outputBuffer().softBytes() > 0) {
             List.copyOf(parts.clients.all()).forEach(client -> client.link().limitOutput());
         }
+    }
+
+    /// The check needs the date, because the keys that clients wait for can expire.
+    static void checkBlocked(NodeParts parts) {
+        parts.runner.checkBlocked(parts.loop.unixMs());
     }
 }

@@ -27,7 +27,7 @@ final class RoleListener implements ReplicatedDataSet.Listener {
         if (!primary) {
             if (parts.clustered) {
                 // Clients that wait for keys get MOVED now, and not at the next tick.
-                parts.runner.checkBlocked(parts.loop.unixMs());
+                NodeDuties.checkBlocked(parts);
             }
             parts.clients.endWaitsForPrimary(parts.guards::redirect);
         }
