@@ -54,6 +54,7 @@ final class KeyEvents {
                 "zunionstore zinterstore zdiffstore zrangestore geosearchstore georadiusstore");
         classOf('t', "xadd xdel xtrim xsetid xgroup-create xgroup-setid xgroup-destroy");
         classOf('t', "xgroup-createconsumer xgroup-delconsumer");
+        classOf('a', "arset armset arinsert arring ardel ardelrange arseek");
         CLASSES.put(EXPIRED, 'x');
         CLASSES.put(EVICTED, 'e');
         CLASSES.put(MISSED, 'm');
@@ -119,7 +120,7 @@ final class KeyEvents {
     private void configure(String letters) {
         keyspace = letters.indexOf('K') >= 0;
         keyevent = letters.indexOf('E') >= 0;
-        classes = letters.replace("A", "g$lshzxetd");
+        classes = letters.replace("A", "g$lshzxetda");
         on = keyspace || keyevent;
     }
 

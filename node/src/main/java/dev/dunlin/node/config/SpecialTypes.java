@@ -15,7 +15,7 @@ final class SpecialTypes {
     private static final int HZ_MIN = 1;
     private static final int HZ_MAX = 500;
     private static final Pattern PLAIN_HOST = Pattern.compile("[\\w.:%-]+");
-    private static final String EVENT_CLASSES = "g$lshzxetdn";
+    private static final String EVENT_CLASSES = "g$lshzxetdan";
     private static final String EVENT_TARGETS = "KEm";
     private static final List<String> TITLE_VARIABLES =
             List.of(
@@ -133,7 +133,7 @@ final class SpecialTypes {
         for (int i = 0; i < letters.length(); i++) {
             if ((EVENT_CLASSES + EVENT_TARGETS + "A").indexOf(letters.charAt(i)) < 0) {
                 throw new IllegalArgumentException(
-                        "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
+                        "Invalid event class character. Use 'Ag$lshzxeKEtmdna'.");
             }
         }
         // `n` (a new key) is a class of its own and not part of `A`.
