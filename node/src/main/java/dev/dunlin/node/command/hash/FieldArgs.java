@@ -51,16 +51,24 @@ record FieldArgs(int first, int count, int end) {
     ///
     /// @param baseMs what the amount is added to
     /// @param command for the error text
-    static long time(Args args, int amount, boolean seconds, long baseMs, String command) {
+    static long time(
+            CommandContext ctx,
+            Args args,
+            int amount,
+            boolean seconds,
+            long baseMs,
+            String command) {
         long value = args.longAt(amount);
         if (value < 0) {
             throw new CommandException(NEGATIVE_TIME);
         }
-        if (seconds && value > TIME_MAX_MS / 1000) {
+        // Valkey has no such limit, and it may be our primary.
+        long maxMs = ctx.client().fromPrimary() ? Long.MAX_VALUE - 1 : TIME_MAX_MS;
+        if (seconds && value > maxMs / 1000) {
             throw new CommandException(RespError.invalidExpire(command));
         }
         long ms = seconds ? value * 1000 : value;
-        if (ms > TIME_MAX_MS - baseMs) {
+        if (ms > maxMs - baseMs) {
             throw new CommandException(RespError.invalidExpire(command));
         }
         return ms + baseMs;
@@ -70,7 +78,7 @@ record FieldArgs(int first, int count, int end) {
     static long time(CommandContext ctx, Args args, int unit, String command) {
         boolean seconds = args.is(unit, "ex") || args.is(unit, "exat");
         boolean relative = args.is(unit, "ex") || args.is(unit, "px");
-        return time(args, unit + 1, seconds, relative ? ctx.unixMs() : 0, command);
+        return time(ctx, args, unit + 1, seconds, relative ? ctx.unixMs() : 0, command);
     }
 
     /// {@return `command key words... FIELDS n fields...`}

@@ -7,7 +7,9 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.support.ExpiryTime;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.collection.HashValue;
+import java.util.EnumSet;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The options and fields of HEXPIRE and its variants, of HGETEX and of HSETEX. Options may come before and after the fields.
@@ -48,7 +50,7 @@ final class FieldOptions {
     /// KEEPTTL of HSETEX, or PERSIST of HGETEX.
     boolean keepsOrPersists;
 
-    /// Index of the condition for the fields, 0 if there is none.
+    /// Index of FNX or FXX, 0 if there is none.
     int condition;
 
     /// Index of NX or XX of HSETEX, which Valkey has; 0 if there is none.
@@ -58,7 +60,10 @@ final class FieldOptions {
     private final CommandContext ctx;
     private final Args args;
     private @Nullable FieldArgs fields;
-    private boolean severalConditions;
+
+    /// The conditions of HEXPIRE.
+    private final Set<HashExpiryCommands.Condition> timeConditions =
+            EnumSet.noneOf(HashExpiryCommands.Condition.class);
 
     private FieldOptions(Form form, CommandContext ctx, Args args, int first) {
         this.form = form;
@@ -69,7 +74,9 @@ final class FieldOptions {
             at = args.is(at, "fields") ? readFields(at) : readOption(at);
         }
         CommandException.check(fields != null, NO_FIELDS);
-        CommandException.check(!severalConditions, SEVERAL_CONDITIONS);
+        // Valkey takes XX together with GT or LT, and it may be our primary.
+        CommandException.check(
+                timeConditions.size() <= 1 || ctx.client().fromPrimary(), SEVERAL_CONDITIONS);
     }
 
     static FieldOptions ofHexpire(CommandContext ctx, Args args) {
@@ -86,6 +93,16 @@ final class FieldOptions {
 
     FieldArgs fields() {
         return Objects.requireNonNull(fields);
+    }
+
+    /// {@return whether the conditions of HEXPIRE let a field's expiry time change}
+    boolean allowsTime(long oldMs, long newMs) {
+        for (HashExpiryCommands.Condition each : timeConditions) {
+            if (!each.allows(oldMs, newMs)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private String command() {
@@ -115,9 +132,7 @@ final class FieldOptions {
             if (named == HashExpiryCommands.Condition.ALWAYS) {
                 throw unknown(at);
             }
-            severalConditions |=
-                    condition != 0 && named != HashExpiryCommands.Condition.of(args, condition);
-            condition = at;
+            timeConditions.add(named);
             return at + 1;
         }
         boolean sets = form == Form.HSETEX;

@@ -100,10 +100,9 @@ public final class HashExpiryCommands {
             String command,
             ReplyWriter reply) {
         HashValue hash = Hashes.write(ctx, args, 1);
-        long atMs = FieldArgs.time(args, 2, seconds, baseMs, command);
+        long atMs = FieldArgs.time(ctx, args, 2, seconds, baseMs, command);
         FieldOptions options = FieldOptions.ofHexpire(ctx, args);
-        Condition condition =
-                options.condition == 0 ? Condition.ALWAYS : Condition.of(args, options.condition);
+
         FieldArgs fields = options.fields();
         reply.array(fields.count());
         if (hash == null) {
@@ -114,7 +113,7 @@ public final class HashExpiryCommands {
         for (int i = fields.first(); i < fields.end(); i++) {
             if (!hash.find(args.address(i), args.bytes(i))) {
                 reply.integer(NO_FIELD);
-            } else if (!condition.allows(hash.timeMs(), atMs)) {
+            } else if (!options.allowsTime(hash.timeMs(), atMs)) {
                 reply.integer(NOT_MET);
             } else {
                 reply.integer(changes.expire(i, atMs) ? DELETED : DONE);

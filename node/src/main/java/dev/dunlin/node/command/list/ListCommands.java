@@ -235,6 +235,10 @@ public final class ListCommands {
         if (removed > 0) {
             Lists.removed(ctx, args, 1, list, removed);
         }
+        if (removed > 0 && count == Long.MIN_VALUE && ctx.effects().listening()) {
+            // Newer servers refuse this count, and they may be our replicas.
+            ctx.effects().instead(args.copy(0), args.copy(1), new byte[] {'0'}, args.copy(3));
+        }
         reply.integer(removed);
     }
 
