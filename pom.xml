@@ -47,6 +47,7 @@
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.0</jspecify.version>
     <hash4j.version>0.31.0</hash4j.version>
+    <re2j.version>1.8</re2j.version>
     <junit.version>6.1.3</junit.version>
     <lettuce.version>7.1.0.RELEASE</lettuce.version>
     <logback.version>1.5.21</logback.version>
@@ -164,6 +165,11 @@
         <groupId>com.dynatrace.hash4j</groupId>
         <artifactId>hash4j</artifactId>
         <version>${hash4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jctools</groupId>

@@ -12,6 +12,10 @@
   <description>Redis's file and wire formats, for the node and for tools: RDB, AOF and RESP.</description>
 
   <dependencies>
+    <dependency>
+      <groupId>com.dynatrace.hash4j</groupId>
+      <artifactId>hash4j</artifactId>
+    </dependency>
     <!-- For Invariant. -->
     <dependency>
       <groupId>dev.dunlin</groupId>

@@ -64,6 +64,7 @@
                 <includes>
                   <include>dev.dunlin:*</include>
                   <include>com.dynatrace.hash4j:*</include>
+                  <include>com.google.re2j:*</include>
                   <include>io.netty:*</include>
                   <include>io.prometheus:*</include>
                 </includes>
@@ -103,6 +104,10 @@
                 <relocation>
                   <pattern>com.dynatrace.hash4j</pattern>
                   <shadedPattern>dev.dunlin.shaded.hash4j</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.google.re2j</pattern>
+                  <shadedPattern>dev.dunlin.shaded.re2j</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>io.netty</pattern>

@@ -86,6 +86,14 @@ final class LogReplay {
                     send(key, List.of(command.getFirst(), key));
                 }
             }
+            case "XADD" -> {
+                if (command.size() < 2) {
+                    throw refused(command, "names no key");
+                }
+                for (List<byte[]> part : IdempotentAdds.forClient(command)) {
+                    send(part.get(1), part);
+                }
+            }
             case "MSET", "MSETNX" -> {
                 for (int i = 1; i + 1 < command.size(); i += 2) {
                     send(command.get(i), ValueCommands.words("SET", command.subList(i, i + 2)));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.formats.memory.Blob;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// Turns one input into commands for the target: first its snapshot, then its log of writes
 /// ([LogReplay]).
@@ -32,6 +35,9 @@ public final class Replay {
     private static final int WHOLE_STREAM_BYTES_MAX = 8 << 20;
 
     private static final int PAYLOAD_BYTES_MAX = RdbLimits.DEFAULT.stringBytesMax();
+
+    private static final Set<String> SINCE_REDIS_8_8 =
+            Set.of("ARMSET", "XCFGSET", "XIDMPRECORD", "XNACK");
 
     private final Pass pass;
     private final Input input;
@@ -146,10 +152,11 @@ public final class Replay {
             throws IOException {
         List<StreamPart> taken = new ArrayList<>();
         long bytes = 0;
-        // Redis 7.0 cannot read the newest form. WAITAOF came with the release that can.
+        // These commands came with the releases of Redis that can read the newer forms.
         boolean readable =
                 parts.type().code() < RdbType.STREAM_3.code()
-                        || pass.target().hasCommand("WAITAOF");
+                        || pass.target()
+                                .hasCommand(parts.type() == RdbType.STREAM_3 ? "WAITAOF" : "XNACK");
         while (readable && bytes <= WHOLE_STREAM_BYTES_MAX) {
             StreamPart part = parts.next();
             if (part == null) {
@@ -185,6 +192,19 @@ public final class Replay {
     }
 
     private void send(List<Blob> command) throws IOException {
+        String name = new String(command.getFirst().array(), US_ASCII);
+        if (SINCE_REDIS_8_8.contains(name) && !pass.target().hasCommand(name)) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the key "
+                            + CommandText.shown(command.get(1).array())
+                            + " of "
+                            + input.name()
+                            + " needs "
+                            + name
+                            + ", which the target does not have",
+                    "upgrade the target, or delete the key on the source");
+        }
         out.rebuild(database, slot, pass.timed(ValueCommands.arrays(command)));
     }
 }

@@ -50,7 +50,14 @@ public final class Snapshot {
         if (content != ClusterSnapshot.Content.SAVED_DATA) {
             link.call("REPLCONF", "capa", "eof");
         }
-        link.call("REPLCONF", "capa", "psync2", "capa", "dunlin-field-times");
+        link.call(
+                "REPLCONF",
+                "capa",
+                "psync2",
+                "capa",
+                "dunlin-field-times",
+                "capa",
+                "dunlin-rdb-14");
         // Valkey sends the times of hash fields only to its own version. Servers that refuse these
         // two options work without them.
         link.attempt("REPLCONF", "version", "9.0.0");

@@ -98,6 +98,21 @@ class ImportTest {
     }
 
     @Test
+void givenIdempotentAddsAsRedisLogsThem_whenImported_thenEntriesAndIdsAreThereOnce() throws IOException {
+    Path log = log(
+            "XADD s IDMP producer one 99999999999999-1 a 1",
+            "XADD s IDMP producer one * a 1",
+            "xadd s maxlen = 5 idmpauto producer 99999999999999-2 a 2 b 3",
+            "XADD s idmpauto producer * a 2 b 3");
+
+    target.clusterctl(0, "import", log);
+
+    assertThat(target.run("XADD s IDMP producer one * a 1")).isEqualTo("99999999999999-1");
+    assertThat(target.run("XADD s IDMPAUTO producer * b 3 a 2")).isEqualTo("99999999999999-2");
+    assertThat(target.run("XLEN s")).isEqualTo("2");
+}
+
+@Test
     void givenTimesThatHavePassedInALog_whenImported_thenOnlyTheLastOfEachKeyCounts()
             throws IOException {
         Path log =

@@ -19,7 +19,8 @@ import java.nio.file.Path;
 /// | type | value ... | u16 RDB version | u64 CRC-64 of all before |
 /// ```
 ///
-/// Payloads without field TTLs are written as version 10, which Redis accepts since 7.0. They are read up to version 14, and those of Valkey 9.
+/// A payload gets the oldest version that has its type, but at least version 10, which Redis accepts since 7.0.
+/// They are read up to version 14, and those of Valkey 9.
 ///
 /// Thread: stateless. Nothing here blocks, because a payload is completely in memory.
 public final class DumpPayload {
@@ -34,23 +35,30 @@ public final class DumpPayload {
     /// Appends the footer to a payload that begins at `start` in the buffer and contains a type and a value, as
     /// [RdbEncoder] writes them.
     public static void seal(ByteBuf out, int start) {
-        out.writeShortLE(RdbWriter.VERSION);
+        out.writeShortLE(versionOf(out.getByte(start)));
         out.writeLongLE(Crc64.update(Crc64.START, out, start, out.writerIndex() - start));
     }
 
-    /// Same, for a payload that fills the buffer and has the checksum `crc` so far. It gets the oldest version that has its type.
+    /// Same, for a payload that fills the buffer and has the checksum `crc` so far.
     public static void sealSummed(ByteBuf out, long crc) {
-        int type = out.getByte(0);
         int end = out.writerIndex();
-        if (type == RdbType.HASH_TIMED_VALKEY.code()) {
-            out.writeShortLE(RdbReader.VERSION_VALKEY);
-        } else {
-            out.writeShortLE(
-                    type == RdbType.HASH_METADATA.code()
-                            ? RdbWriter.VERSION_WITH_FIELD_TTLS
-                            : RdbWriter.VERSION);
-        }
+        out.writeShortLE(versionOf(out.getByte(0)));
         out.writeLongLE(Crc64.update(crc, out, end, VERSION_BYTES));
+    }
+
+    private static int versionOf(int type) {
+        if (type >= RdbType.STREAM_5.code()) {
+            return RdbWriter.VERSION_REDIS_8_8;
+        }
+        if (type == RdbType.STREAM_4.code()) {
+            return RdbReader.VERSION_REDIS_8_6;
+        }
+        if (type == RdbType.HASH_TIMED_VALKEY.code()) {
+            return RdbReader.VERSION_VALKEY;
+        }
+        return type == RdbType.HASH_METADATA.code()
+                ? RdbWriter.VERSION_WITH_FIELD_TTLS
+                : RdbWriter.VERSION;
     }
 
     /// {@return the payload of a value that has been read, which the caller must release}

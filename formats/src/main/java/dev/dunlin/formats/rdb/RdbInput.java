@@ -88,13 +88,10 @@ final class RdbInput {
     }
 
     /// Appends what is read from now on to `target`, which is complete after the next call. Null ends the copying.
-    ///
-    /// @return the previous target
-    @Nullable ByteBuf copyTo(@Nullable ByteBuf target) {
+
+    void copyTo(@Nullable ByteBuf target) {
         sum();
-        ByteBuf previous = copy;
         copy = target;
-        return previous;
     }
 
     /// Removes the bytes after the current position from the buffer and returns them. They were read from the source, but

@@ -149,16 +149,12 @@ public final class RdbReader implements AutoCloseable {
 
     private void keepPayload(RdbType type) {
         switch (type) {
-            case STREAM, STREAM_2, STREAM_3, MODULE -> keepAs(type);
-            // StreamReader leaves out what these add, so that older servers can read the payload.
-            case STREAM_4, STREAM_5 -> keepAs(RdbType.STREAM_3);
+            case STREAM, STREAM_2, STREAM_3, STREAM_4, STREAM_5, MODULE -> {
+                kept = Unpooled.buffer(1, payloadBytesMax).writeByte(type.code());
+                input.copyTo(kept);
+            }
             default -> {}
         }
-    }
-
-    private void keepAs(RdbType type) {
-        kept = Unpooled.buffer(1, payloadBytesMax).writeByte(type.code());
-        input.copyTo(kept);
     }
 
     /// See [ReaderMemory#retainStrings].

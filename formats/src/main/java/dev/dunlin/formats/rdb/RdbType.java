@@ -39,7 +39,7 @@ public enum RdbType {
     STREAM_4(26),
     /// Same, and each group ends with the entries that XNACK has released, since Redis 8.8.
     STREAM_5(27),
-    /// An array of Redis 8.8. It is known only to be refused by name.
+    /// An array, since Redis 8.8: [ArrayElements].
     ARRAY(28),
     /// A hash whose fields may expire, as Valkey 9 writes it. In files of Redis, the code means something else.
     HASH_TIMED_VALKEY(22);

@@ -38,7 +38,8 @@ public sealed interface RdbValue
                     ListElements,
                     SetMembers,
                     ScoredMembers,
-                    VectorElements {
+                    VectorElements,
+                    ArrayElements {
         /// Moves to the next element. Returns false after the last one.
         boolean next() throws IOException;
 

@@ -35,6 +35,9 @@ public final class RdbWriter implements AutoCloseable {
     /// version, and does not report it as corrupt.
     static final int VERSION_WITH_FIELD_TTLS = 12;
 
+    /// The version of data with [RdbType#ARRAY] or [RdbType#STREAM_5], which is that of Redis 8.8.
+    static final int VERSION_REDIS_8_8 = 14;
+
     /// What follows the end record of the file.
     public enum Trailer {
         /// The checksum, computed as buffers are taken.
@@ -123,6 +126,11 @@ public final class RdbWriter implements AutoCloseable {
         header(VERSION_WITH_FIELD_TTLS);
     }
 
+    /// Same as [#header()], for a file with [RdbType#ARRAY] or [RdbType#STREAM_5].
+    public void headerOfRedis88() {
+        header(VERSION_REDIS_8_8);
+    }
+
     /// Same as [#header()], for a file that may have [RdbType#HASH_TIMED_VALKEY].
     public void headerOfValkey() {
         out.writeCharSequence(RdbReader.MAGIC_VALKEY, ISO_8859_1);
@@ -137,6 +145,13 @@ public final class RdbWriter implements AutoCloseable {
         out.writeByte(RdbOpcode.AUX);
         text(name);
         text(value);
+    }
+
+    /// Writes an auxiliary field into a buffer that will be adopted or copied.
+    public static void aux(RdbEncoder values, ByteBuf out, String name, byte[] value) {
+        out.writeByte(RdbOpcode.AUX);
+        values.string(out, name.getBytes(ISO_8859_1), 0, name.length());
+        values.string(out, value, 0, value.length);
     }
 
     /// Writes a fact that is a number.

@@ -2,7 +2,7 @@
 package dev.dunlin.formats.rdb;
 
 import dev.dunlin.formats.memory.Blob;
-import io.netty.buffer.ByteBuf;
+import dev.dunlin.formats.rdb.StreamPart.IdempotencyLimits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -25,6 +25,9 @@ final class StreamReader {
         PENDING,
         CONSUMERS,
         OWNED,
+        RELEASED,
+        PRODUCERS,
+        IDEMPOTENT_IDS,
         END
     }
 
@@ -36,6 +39,9 @@ final class StreamReader {
     private long pendingLeft;
     private long consumersLeft;
     private long ownedLeft;
+    private long releasedLeft;
+    private long producersLeft;
+    private long idempotentIdsLeft;
 
     private boolean hasNode;
     private long lastNodeMs;
@@ -44,6 +50,7 @@ final class StreamReader {
 
     private byte[] group = {};
     private byte[] consumer = {};
+    private byte[] producer = {};
     private boolean hasGroup;
     private boolean hasConsumer;
     private final PendingIds pendingIds;
@@ -93,7 +100,10 @@ final class StreamReader {
                     phase = Phase.PENDING;
                     return group();
                 }
-                skipIdempotencyState();
+                if (type.code() >= RdbType.STREAM_4.code()) {
+                    phase = Phase.PRODUCERS;
+                    return idempotencyLimits();
+                }
                 phase = Phase.END;
             }
             case PENDING -> {
@@ -110,7 +120,18 @@ final class StreamReader {
                     phase = Phase.OWNED;
                     return consumer();
                 }
-                skipReleasedEntries();
+                releasedLeft =
+                        type == RdbType.STREAM_5
+                                ? decoder.readCount("released entries", ID_BYTES)
+                                : 0;
+                phase = Phase.RELEASED;
+            }
+            case RELEASED -> {
+                if (releasedLeft > 0) {
+                    long[] ids = takePending(releasedLeft);
+                    releasedLeft -= ids.length / 2;
+                    return new StreamPart.Released(group, ids);
+                }
                 if (!pendingIds.allHaveOwners()) {
                     throw decoder.corrupt("stream: a pending entry without a consumer");
                 }
@@ -118,9 +139,33 @@ final class StreamReader {
             }
             case OWNED -> {
                 if (ownedLeft > 0) {
-                    return owned();
+                    long[] ids = takePending(ownedLeft);
+                    ownedLeft -= ids.length / 2;
+                    return new StreamPart.Owned(group, consumer, ids);
                 }
                 phase = Phase.CONSUMERS;
+            }
+            case PRODUCERS -> {
+                if (producersLeft == 0) {
+                    phase = Phase.END;
+                    return new StreamPart.IdempotencyCounts(
+                            decoder.readNumber(), decoder.readNumber());
+                }
+                producersLeft--;
+                producer = decoder.readString();
+                idempotentIdsLeft = decoder.readCount("idempotent ids", 3);
+                phase = Phase.IDEMPOTENT_IDS;
+            }
+            case IDEMPOTENT_IDS -> {
+                if (idempotentIdsLeft > 0) {
+                    idempotentIdsLeft--;
+                    return new StreamPart.IdempotentId(
+                            producer,
+                            decoder.readString(),
+                            decoder.readNumber(),
+                            decoder.readNumber());
+                }
+                phase = Phase.PRODUCERS;
             }
             case END -> {}
         }
@@ -218,9 +263,9 @@ final class StreamReader {
         return new StreamPart.Consumer(group, consumer, seenMs, activeMs);
     }
 
-    private StreamPart owned() throws IOException {
-        int count = (int) Math.min(StreamPart.IDS_MAX, ownedLeft);
-        ownedLeft -= count;
+    /// Reads the ids of pending entries that belong to one consumer, or to none.
+    private long[] takePending(long left) throws IOException {
+        int count = (int) Math.min(StreamPart.IDS_MAX, left);
         long[] ids = new long[2 * count];
         for (int i = 0; i < count; i++) {
             byte[] id = decoder.input().readBytes(ID_BYTES);
@@ -233,7 +278,7 @@ final class StreamReader {
             ids[2 * i] = ms(id);
             ids[2 * i + 1] = seq(id);
         }
-        return new StreamPart.Owned(group, consumer, ids);
+        return ids;
     }
 
     private static long ms(byte[] id) {
@@ -253,41 +298,22 @@ final class StreamReader {
         return name;
     }
 
-    /// Reads how many entries of a group XNACK has released. Their ids would follow.
-    private void skipReleasedEntries() throws IOException {
-        if (type == RdbType.STREAM_5 && readUncopied() != 0) {
-            throw decoder.unsupported(Unsupported.RELEASED_ENTRIES);
-        }
-    }
-
-    /// Every stream has this section. Without remembered ids it holds only settings and counters of a command that Dunlin refuses.
+    /// Begins the section of XADD IDMP.
     ///
     /// ```
-    /// duration | ids kept at most | producers | for each: name, ids, ... | ids ever added | duplicates ever seen
+    /// duration | ids kept at most | producers | for each: name, ids, for each: id, ms, seq | ids ever added | duplicates ever seen
     /// ```
-    private void skipIdempotencyState() throws IOException {
-        if (type.code() < RdbType.STREAM_4.code()) {
-            return;
+    private StreamPart idempotencyLimits() throws IOException {
+        long seconds = decoder.readNumber();
+        long ids = decoder.readNumber();
+        if (seconds < 1
+                || seconds > IdempotencyLimits.DURATION_SECONDS_MAX
+                || ids < 1
+                || ids > IdempotencyLimits.IDS_PER_PRODUCER_MAX) {
+            throw decoder.corrupt(
+                    "stream: an IDMP duration of " + seconds + " with a size of " + ids);
         }
-        ByteBuf payload = decoder.input().copyTo(null);
-        decoder.readNumber();
-        decoder.readNumber();
-        for (long left = decoder.readCount("producers", 2); left > 0; left--) {
-            decoder.readStringValue().drain();
-            if (decoder.readNumber() != 0) {
-                throw decoder.unsupported(Unsupported.IDEMPOTENT_IDS);
-            }
-        }
-        decoder.readNumber();
-        decoder.readNumber();
-        decoder.input().copyTo(payload);
-    }
-
-    /// {@return a number that is left out of the payload that [RdbReader] may be keeping}
-    private long readUncopied() throws IOException {
-        ByteBuf payload = decoder.input().copyTo(null);
-        long number = decoder.readNumber();
-        decoder.input().copyTo(payload);
-        return number;
+        producersLeft = decoder.readCount("producers", 2);
+        return new IdempotencyLimits((int) seconds, (int) ids);
     }
 }

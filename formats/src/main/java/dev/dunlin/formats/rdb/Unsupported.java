@@ -10,18 +10,6 @@ import org.jspecify.annotations.Nullable;
 public record Unsupported(String what, String nextStep) {
     private static final int KEY_BYTES_SHOWN = 128;
 
-    static final Unsupported ARRAY =
-            new Unsupported(
-                    "is an array (ARSET)",
-                    "copy its elements to a list or hash on the source, and delete the array");
-    static final Unsupported IDEMPOTENT_IDS =
-            new Unsupported(
-                    "is a stream with idempotency state (XADD IDMP)",
-                    "stop using IDMP on the source, and wait for the stream's IDMP-DURATION to pass");
-    static final Unsupported RELEASED_ENTRIES =
-            new Unsupported(
-                    "is a stream with pending entries that have no consumer (XNACK)",
-                    "claim them with XAUTOCLAIM on the source, or acknowledge them");
     static final Unsupported KEY_METADATA =
             new Unsupported(
                     "has key metadata of a module",

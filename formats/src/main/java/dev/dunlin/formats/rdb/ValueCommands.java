@@ -33,7 +33,7 @@ public final class ValueCommands {
     private final Map<String, long[]> deliveries = new HashMap<>();
     private boolean streamHasEntries;
     private StreamPart.@Nullable Facts streamFacts;
-    private boolean mayLosePending;
+    private boolean inexact;
 
     public ValueCommands(Sink sink) {
         this.sink = sink;
@@ -59,6 +59,9 @@ public final class ValueCommands {
                 piece(key, from.type(), items);
             }
         }
+        if (from instanceof ArrayElements array && array.nextInsertion() != 0) {
+            command("ARSEEK", key, Long.toUnsignedString(array.nextInsertion()));
+        }
     }
 
     private void piece(byte[] key, RdbType type, List<Blob> items) throws IOException {
@@ -80,6 +83,14 @@ public final class ValueCommands {
                     words.add(items.get(i));
                 }
                 command("ZADD", key, words);
+            }
+            case ARRAY -> {
+                List<Object> words = new ArrayList<>();
+                for (int i = 0; i < items.size(); i += 2) {
+                    words.add(Long.toUnsignedString(items.get(i).view().getLong()));
+                    words.add(items.get(i + 1));
+                }
+                command("ARMSET", key, words);
             }
             default -> throw new IOException("a value of type " + type + " has no commands");
         }
@@ -105,11 +116,11 @@ public final class ValueCommands {
     }
 
     /// @param taken parts that the caller has already read from `parts`
-    /// @return whether it may have pending entries that were deleted or trimmed, which no command can create
+    /// @return whether it may have pending entries or idempotent ids of entries that were deleted or trimmed, which no command can create
     public boolean stream(byte[] key, List<StreamPart> taken, RdbValue.StreamParts parts)
             throws IOException {
         streamHasEntries = false;
-        mayLosePending = false;
+        inexact = false;
         for (StreamPart part : taken) {
             part(key, part);
         }
@@ -117,7 +128,7 @@ public final class ValueCommands {
             part(key, part);
         }
         deliveries.clear();
-        return mayLosePending;
+        return inexact;
     }
 
     private void part(byte[] key, StreamPart part) throws IOException {
@@ -147,7 +158,7 @@ public final class ValueCommands {
                 }
             }
             case StreamPart.Pending pending -> {
-                mayLosePending |= mayBeDeleted(pending.ids()[0], pending.ids()[1]);
+                inexact |= mayBeDeleted(pending.ids()[0], pending.ids()[1]);
                 for (int i = 0; i < pending.deliveredMs().length; i++) {
                     deliveries.put(
                             id(pending.ids()[2 * i], pending.ids()[2 * i + 1]),
@@ -157,6 +168,27 @@ public final class ValueCommands {
             case StreamPart.Consumer consumer ->
                     command("XGROUP", "CREATECONSUMER", key, consumer.group(), consumer.name());
             case StreamPart.Owned owned -> owned(key, owned);
+            case StreamPart.Released released -> released(key, released);
+            case StreamPart.IdempotencyLimits limits -> {
+                if (!limits.equals(StreamPart.IdempotencyLimits.DEFAULT)) {
+                    command(
+                            "XCFGSET",
+                            key,
+                            "IDMP-DURATION",
+                            limits.durationSeconds(),
+                            "IDMP-MAXSIZE",
+                            limits.idsMax());
+                }
+            }
+            case StreamPart.IdempotentId(byte[] producer, byte[] id, long ms, long seq) -> {
+                // XIDMPRECORD fails for an entry that is gone.
+                if (mayBeDeleted(ms, seq)) {
+                    inexact = true;
+                } else {
+                    command("XIDMPRECORD", key, producer, id, id(ms, seq));
+                }
+            }
+            case StreamPart.IdempotencyCounts _ -> {}
         }
     }
 
@@ -211,6 +243,24 @@ public final class ValueCommands {
                     "RETRYCOUNT",
                     delivery[1],
                     "JUSTID",
+                    "FORCE");
+        }
+    }
+
+    private void released(byte[] key, StreamPart.Released released) throws IOException {
+        for (int i = 0; i < released.ids().length; i += 2) {
+            String id = id(released.ids()[i], released.ids()[i + 1]);
+            long count = Objects.requireNonNull(deliveries.get(id))[1];
+            command(
+                    "XNACK",
+                    key,
+                    released.group(),
+                    "FAIL",
+                    "IDS",
+                    1,
+                    id,
+                    "RETRYCOUNT",
+                    count,
                     "FORCE");
         }
     }

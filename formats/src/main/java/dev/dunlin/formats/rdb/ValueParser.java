@@ -69,7 +69,7 @@ final class ValueParser {
             case STREAM, STREAM_2, STREAM_3, STREAM_4, STREAM_5 ->
                     new RdbValue.StreamParts(new StreamReader(decoder, type));
             case MODULE -> module();
-            case ARRAY -> throw decoder.unsupported(Unsupported.ARRAY);
+            case ARRAY -> new ArrayElements(decoder);
         };
     }
 
@@ -80,6 +80,7 @@ final class ValueParser {
             case RdbValue.TimedHashPairs hash -> hash.count() == 0;
             case RdbValue.ListElements list -> list.isKnownEmpty();
             case RdbValue.SetMembers set -> set.count() == 0;
+            case ArrayElements array -> array.count() == 0;
             case RdbValue.ScoredMembers sortedSet -> sortedSet.count() == 0;
             case RdbValue.StringBytes _,
                     LongString _,

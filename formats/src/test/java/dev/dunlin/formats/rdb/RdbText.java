@@ -145,6 +145,15 @@ public final class RdbText {
                 parts.forEach(part -> elements.add(hex(part)));
                 return "vectorset " + String.join(" ", elements);
             }
+            case ArrayElements array -> {
+                while (array.next()) {
+                    elements.add(Long.toUnsignedString(array.index()) + "=" + hex(array.value()));
+                }
+                return "array "
+                        + Long.toUnsignedString(array.nextInsertion())
+                        + " "
+                        + sorted(elements);
+            }
             case RdbValue.Opaque _ -> {
                 return "module";
             }

@@ -6,6 +6,7 @@ import dev.dunlin.formats.rdb.FieldTtlTrailer;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.keyspace.TimedHash;
+import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.persistence.snapshot.EntryWriter;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
@@ -24,9 +25,14 @@ public final class EntryDump {
         return DataFormat.of(ctx.services().settings().get(Directives.RDB_FORMAT));
     }
 
-    /// {@return the format in which to write an entry: `wanted` for a hash with field TTLs, which is the only value that differs}
+    /// {@return the format in which to write an entry: `wanted` where that makes a difference, or else [DataFormat#COMMON]}
+    ///
+    /// A value for which only Redis 8.8 has a type gets that type in any format.
     public static DataFormat formatFor(CommandContext ctx, int ref, DataFormat wanted) {
         long entry = ctx.entry(ref);
+        if (ValueKind.isStream(Entry.kind(entry))) {
+            return wanted == DataFormat.REDIS_8_8 ? wanted : DataFormat.COMMON;
+        }
         return TimedHash.is(Entry.kind(entry)) && TimedHash.dueMs(entry) != TimedHash.NEVER
                 ? wanted
                 : DataFormat.COMMON;

@@ -41,12 +41,14 @@ public final class KeyWaiters {
     ///     kind
     /// @param timeoutMs 0 for no timeout
     /// @param timedOut writes the reply after the timeout
+    /// @param retryMs after how long to retry even if no key has changed; 0 for never
     public record Wish(
             List<byte[]> keys,
             IntPredicate kinds,
             boolean alsoWithoutKey,
             long timeoutMs,
-            Consumer<ReplyWriter> timedOut) {}
+            Consumer<ReplyWriter> timedOut,
+            long retryMs) {}
 
     private static long heapBytes(Wish wish) {
         long bytes = 0;
@@ -63,6 +65,7 @@ public final class KeyWaiters {
         private final List<KeyName> keys;
         private final Wish wish;
         private @Nullable Timer timer;
+        private @Nullable Timer retryTimer;
         private boolean waiting = true;
 
         /// Whether the current try has found nothing either, so that the client goes on waiting.
@@ -152,6 +155,7 @@ public final class KeyWaiters {
         Waiter again = trying;
         if (again != null && again.client == client) {
             again.asksAgain = true;
+            retryAfter(ctx, again, wish.retryMs);
             command.release();
             return;
         }
@@ -167,9 +171,21 @@ public final class KeyWaiters {
             byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(waiter);
         }
         client.block(waiter);
+        retryAfter(ctx, waiter, wish.retryMs);
         if (wish.timeoutMs > 0) {
             waiter.timer =
                     ctx.services().after(wish.timeoutMs, () -> waiter.end(waiter.wish.timedOut));
+        }
+    }
+
+    /// Treats the waiter's first key as changed after a time. The command runs again after the next command of any client, or at the next tick.
+    private void retryAfter(CommandContext ctx, Waiter waiter, long delayMs) {
+        if (waiter.retryTimer != null) {
+            waiter.retryTimer.cancel();
+        }
+        if (delayMs > 0) {
+            waiter.retryTimer =
+                    ctx.services().after(delayMs, () -> ready.add(waiter.keys.getFirst()));
         }
     }
 
@@ -269,6 +285,9 @@ public final class KeyWaiters {
         waiter.waiting = false;
         if (waiter.timer != null) {
             waiter.timer.cancel();
+        }
+        if (waiter.retryTimer != null) {
+            waiter.retryTimer.cancel();
         }
         for (KeyName key : waiter.keys) {
             LinkedHashSet<Waiter> others = byKey.get(key);

@@ -25,6 +25,11 @@ final class ValueLimits {
                 .limits(
                         settings.get(Directives.STREAM_NODE_MAX_BYTES),
                         settings.get(Directives.STREAM_NODE_MAX_ENTRIES));
+        values.streams()
+                .idempotency()
+                .defaults(
+                        settings.get(Directives.STREAM_IDMP_DURATION),
+                        settings.get(Directives.STREAM_IDMP_MAXSIZE));
         values.lists().limit(settings.get(Directives.LIST_MAX_LISTPACK_SIZE));
         values.sortedSetLimits(
                 settings.get(Directives.ZSET_MAX_LISTPACK_ENTRIES),

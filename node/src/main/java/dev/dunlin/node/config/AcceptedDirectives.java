@@ -98,12 +98,12 @@ final class AcceptedDirectives {
         cluster.mutable("cluster-config-save-behavior", oneOf("sync", "best-effort"), "sync");
         cluster.mutable("cluster-compatibility-sample-ratio", integer(0, 100), 0);
 
-        var missing = new Topic("a node has no arrays, no idempotent XADD and no histograms of the memory of keys");
-        missing.mutable("array-slice-size", integer(256, 65_536), 4096);
-        missing.mutable("array-sparse-kmax", integer(0, 256), 10);
-        missing.mutable("array-sparse-kmin", integer(0, 256), 5);
-        missing.mutable("stream-idmp-duration", integer(1, 86_400), 100);
-        missing.mutable("stream-idmp-maxsize", integer(1, 10_000), 100);
+        var arrays = new Topic("an array has its own layout, in nodes of up to 128 elements");
+        arrays.mutable("array-slice-size", integer(256, 65_536), 4096);
+        arrays.mutable("array-sparse-kmax", integer(0, 256), 10);
+        arrays.mutable("array-sparse-kmin", integer(0, 256), 5);
+
+        var missing = new Topic("a node has no histograms of the memory of keys");
         missing.mutable("key-memory-histograms", yesNo(), false);
 
         var slowlog = new Topic("an entry of SLOWLOG always keeps up to 32 arguments, and 128 bytes of each");

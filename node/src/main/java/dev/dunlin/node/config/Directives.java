@@ -128,6 +128,10 @@ public final class Directives {
             "bytes of a node of a stream; 0 for no limit");
     public static final Setting<Long> STREAM_NODE_MAX_ENTRIES = KEYS.mutable("stream-node-max-entries", longInteger(0, Long.MAX_VALUE), 100L,
             "entries in a node of a stream; 0 for no limit");
+    public static final Setting<Integer> STREAM_IDMP_DURATION = KEYS.mutable("stream-idmp-duration", integer(1, 86_400), 100,
+            "seconds for which a stream remembers an id of XADD IDMP; a stream keeps the value that it had at its first use, until XCFGSET changes it");
+    public static final Setting<Integer> STREAM_IDMP_MAXSIZE = KEYS.mutable("stream-idmp-maxsize", integer(1, 10_000), 100,
+            "how many ids of XADD IDMP a stream remembers for each producer; a stream keeps the value in the same way");
     public static final Setting<Long> HLL_SPARSE_MAX_BYTES = KEYS.mutable("hll-sparse-max-bytes", memory(0), 3000L,
             "bytes up to which a HyperLogLog is kept in its compact form");
 
@@ -143,8 +147,8 @@ public final class Directives {
             "refuse writes while the last save has failed");
     public static final Setting<Boolean> RDB_COMPRESSION = DUMP_FILE.mutable("rdbcompression", yesNo(), true,
             "compress strings");
-    public static final Setting<String> RDB_FORMAT = DUMP_FILE.mutable("rdb-format", oneOf("redis", "valkey", "common"), "redis",
-            "how dumps, DUMP and `redis-cli --rdb` write field TTLs: for Redis 7.4 and later, for Valkey 9 and later, or not at all (`common`), which also lets older servers be replicas and MIGRATE targets; Dunlin reads each format");
+    public static final Setting<String> RDB_FORMAT = DUMP_FILE.mutable("rdb-format", oneOf("redis", "valkey", "common", "redis-8.8"), "redis",
+            "how dumps, DUMP and `redis-cli --rdb` write field TTLs: for Redis 7.4 and later, for Valkey 9 and later, or not at all (`common`), which also lets older servers be replicas and MIGRATE targets; `redis-8.8` writes everything for Redis 8.8, and lets it be a replica while there are [arrays, idempotent ids or released entries](from-redis.md#data-of-redis-88); Dunlin reads each format");
     public static final Setting<Boolean> RDB_CHECKSUM = DUMP_FILE.fixed("rdbchecksum", yesNo(), true,
             "write a checksum at the end of the file, and verify it when loading");
     public static final Setting<Boolean> RDB_SAVE_INCREMENTAL_FSYNC = DUMP_FILE.mutable("rdb-save-incremental-fsync", yesNo(), true,

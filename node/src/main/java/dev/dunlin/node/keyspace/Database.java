@@ -523,6 +523,7 @@ public final class Database {
             case ValueKind.LIST_QUICKLIST ->
                     keyspace.dropChain(NodeChain.first(value), NodeChain.nodes(value));
             case ValueKind.STREAM -> keyspace.dropStream(value);
+            case ValueKind.ARRAY -> keyspace.dropArray(value);
             case ValueKind.HASH_TABLE_TIMED -> {
                 keyspace.dropTable(Memory.getInt(value));
                 keyspace.dropHeap(TimedHash.heap(entry));

@@ -3,12 +3,14 @@ package dev.dunlin.node.keyspace;
 
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.DebugAllocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.ExpiryHeap;
 import dev.dunlin.node.offheap.HashIndex;
 import dev.dunlin.node.offheap.NodeChain;
+import dev.dunlin.node.offheap.OrderedTree;
 import dev.dunlin.node.offheap.ScoreTree;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +31,7 @@ public final class Keyspace implements AutoCloseable {
     private final ScoreTree scores;
     private final IdTree idTrees;
     private final Reclaimer reclaimer;
+    private final IdempotentIds idempotentIds;
     private final ExpiryHeap fieldHeaps;
     private final Database[] databases;
     private final Database drafts;
@@ -37,6 +40,7 @@ public final class Keyspace implements AutoCloseable {
     private final KeptTables kept;
     private final FunctionLibraries libraries = new FunctionLibraries();
     private final MigratingSlots moving = new MigratingSlots();
+    private final Redis88Data redis88Data = new Redis88Data();
 
     private @Nullable SnapshotHook snapshot;
     private boolean currentMark;
@@ -64,6 +68,7 @@ public final class Keyspace implements AutoCloseable {
         this.scores = new ScoreTree(allocator);
         this.idTrees = new IdTree(allocator);
         this.reclaimer = new Reclaimer(index);
+        this.idempotentIds = new IdempotentIds(index, idTrees, reclaimer, redis88Data);
         this.kept = new KeptTables(index);
         this.fieldHeaps = new ExpiryHeap(allocator, new ElementTimes(allocator));
         this.drafts = new Database(0, this, 1);
@@ -110,6 +115,14 @@ public final class Keyspace implements AutoCloseable {
     /// {@return the slots of which another node has the keys as well}
     public MigratingSlots moving() {
         return moving;
+    }
+
+    public IdempotentIds idempotentIds() {
+        return idempotentIds;
+    }
+
+    public Redis88Data redis88Data() {
+        return redis88Data;
     }
 
     public int databases() {
@@ -329,13 +342,32 @@ public final class Keyspace implements AutoCloseable {
 
     /// Frees a sorted set's tree, which nothing else refers to. The elements belong to the set's table and are not touched.
     public void dropScores(int root) {
+        dropTree(scores, root);
+    }
+
+    private void dropTree(OrderedTree trees, int root) {
         reclaimer.add(entriesMax -> {
-            if (!scores.drain(root, entriesMax, _ -> {})) {
+            if (!trees.drain(root, entriesMax, _ -> {})) {
                 return false;
             }
-            scores.destroy(root);
+            trees.destroy(root);
             return true;
         });
+    }
+
+    /// Makes the [ArrayLayout#BYTES] bytes at `array` an array without elements.
+    public void createArray(long array) {
+        Memory.fill(array, ArrayLayout.BYTES, (byte) 0);
+        NodeChain.writeEmpty(array);
+        Memory.putInt(array + ArrayLayout.INDEX, idTrees.create());
+        redis88Data.add(1);
+    }
+
+    /// Frees what an array refers to. Nodes that a running snapshot still needs are freed when it unpins them.
+    public void dropArray(long array) {
+        dropChain(NodeChain.first(array), NodeChain.nodes(array));
+        dropTree(idTrees, ArrayLayout.index(array));
+        redis88Data.add(-1);
     }
 
     /// Frees a stream. Nodes that a running snapshot still needs are freed when it unpins them.
@@ -346,6 +378,10 @@ public final class Keyspace implements AutoCloseable {
         reclaimer.add(
                 StreamGarbage.ofStream(
                         index, idTrees, StreamLayout.index(stream), StreamLayout.groups(stream)));
+        redis88Data.add(-StreamLayout.released(stream));
+        if (StreamLayout.idempotency(stream) != Allocator.NULL) {
+            idempotentIds.drop(StreamLayout.idempotency(stream));
+        }
     }
 
     /// Frees a consumer group that was removed from its stream.

@@ -18,8 +18,8 @@ final class StreamGarbage implements Garbage {
     private enum Payload {
         /// Something that is freed elsewhere.
         FOREIGN,
-        /// Deliveries, which are freed with the tree.
-        DELIVERIES
+        /// Blocks that are freed with the tree.
+        OWN
     }
 
     private record Tree(int root, Payload payload) {}
@@ -57,8 +57,8 @@ final class StreamGarbage implements Garbage {
     public boolean free(int entriesMax) {
         Tree tree = treesLeft.peek();
         if (tree != null) {
-            boolean deliveries = tree.payload == Payload.DELIVERIES;
-            if (trees.drain(tree.root, entriesMax, deliveries ? allocator::free : _ -> {})) {
+            boolean own = tree.payload == Payload.OWN;
+            if (trees.drain(tree.root, entriesMax, own ? allocator::free : _ -> {})) {
                 trees.destroy(tree.root);
                 treesLeft.remove();
             }
@@ -85,8 +85,11 @@ final class StreamGarbage implements Garbage {
 
     private void takeApart(int group) {
         long value = Entry.value(allocator.address(group));
-        treesLeft.add(
-                new Tree(Memory.getInt(value + StreamLayout.GROUP_PENDING), Payload.DELIVERIES));
+        treesLeft.add(new Tree(Memory.getInt(value + StreamLayout.GROUP_PENDING), Payload.OWN));
+        int idleOrder = Memory.getInt(value + StreamLayout.IDLE_ORDER);
+        if (idleOrder != Allocator.NULL) {
+            treesLeft.add(new Tree(idleOrder, Payload.OWN));
+        }
         consumersLeft.add(Memory.getInt(value + StreamLayout.CONSUMERS));
         allocator.free(group);
     }

@@ -7,7 +7,7 @@ import dev.dunlin.node.offheap.Entry;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
-/// Type and encoding of a value, in the four bits that an entry has for them.
+/// Type and encoding of a value, in the five bits that an entry has for them.
 ///
 /// These are plain ints and not an enum, because every command on the hot path compares them.
 public final class ValueKind {
@@ -59,6 +59,9 @@ public final class ValueKind {
     /// A vector set: [VectorLayout].
     public static final int VECTOR_SET = 15;
 
+    /// An array: [ArrayLayout].
+    public static final int ARRAY = 16;
+
     /// By kind; [SketchType] knows the names of those that approximate.
     private static final String[] TYPE_NAMES = {
         "string",
@@ -76,7 +79,8 @@ public final class ValueKind {
         "hash",
         "hash",
         "",
-        "vectorset"
+        "vectorset",
+        "array"
     };
 
     private ValueKind() {}
@@ -103,6 +107,15 @@ public final class ValueKind {
 
     public static boolean isStream(int kind) {
         return kind == STREAM;
+    }
+
+    public static boolean isArray(int kind) {
+        return kind == ARRAY;
+    }
+
+    /// {@return whether the value begins with the header of a chain of nodes}
+    public static boolean hasChain(int kind) {
+        return kind == LIST_QUICKLIST || kind == STREAM || kind == ARRAY;
     }
 
     /// {@return whether the value begins with the reference of a table}

@@ -18,7 +18,7 @@ import java.util.function.IntUnaryOperator;
 /// hash, set      table                     sorted set    table, then tree
 /// vector set     table
 /// timed hash     table, then heap          stream        chain, then tree
-/// list           chain
+/// list           chain                     array         chain, then tree
 /// ```
 ///
 /// Thread: owned by the node's loop.
@@ -37,7 +37,7 @@ final class ValueMover {
         private long cursor;
 
         Progress(int kind) {
-            phase = isChain(kind) ? Phase.CHAIN : Phase.TABLE;
+            phase = ValueKind.hasChain(kind) ? Phase.CHAIN : Phase.TABLE;
         }
     }
 
@@ -86,18 +86,14 @@ final class ValueMover {
                     ValueKind.VECTOR_SET,
                     ValueKind.ZSET_TREE ->
                     true;
-            default -> isChain(kind);
+            default -> ValueKind.hasChain(kind);
         };
-    }
-
-    private static boolean isChain(int kind) {
-        return kind == ValueKind.LIST_QUICKLIST || kind == ValueKind.STREAM;
     }
 
     /// {@return how many elements or nodes a value has}
     int parts(long entry) {
         long value = Entry.value(entry);
-        return isChain(Entry.kind(entry))
+        return ValueKind.hasChain(Entry.kind(entry))
                 ? NodeChain.nodes(value)
                 : index.size(Memory.getInt(value));
     }
@@ -116,6 +112,7 @@ final class ValueMover {
                 moveRoot(value + Integer.BYTES);
             }
             case ValueKind.STREAM -> moveRoot(value + StreamLayout.INDEX);
+            case ValueKind.ARRAY -> moveRoot(value + ArrayLayout.INDEX);
             default -> {}
         }
     }
@@ -154,7 +151,10 @@ final class ValueMover {
 
     private static Progress.Phase next(Progress.Phase phase, int kind) {
         boolean first = phase == Progress.Phase.TABLE || phase == Progress.Phase.CHAIN;
-        if (first && (kind == ValueKind.ZSET_TREE || kind == ValueKind.STREAM)) {
+        if (first
+                && (kind == ValueKind.ZSET_TREE
+                        || kind == ValueKind.STREAM
+                        || kind == ValueKind.ARRAY)) {
             return Progress.Phase.TREE;
         }
         return first && kind == ValueKind.HASH_TABLE_TIMED
@@ -228,6 +228,13 @@ final class ValueMover {
                                     StreamLayout.nodeMs(content),
                                     StreamLayout.nodeSeq(content),
                                     moved);
+                } else if (kind == ValueKind.ARRAY) {
+                    keyspace.idTrees()
+                            .replace(
+                                    ArrayLayout.index(header),
+                                    ArrayLayout.firstIndex(chains.content(moved)),
+                                    0,
+                                    moved);
                 }
             }
             node = chains.next(moved);
@@ -237,9 +244,13 @@ final class ValueMover {
     }
 
     private long moveTree(int kind, long value, long passed) {
-        boolean stream = kind == ValueKind.STREAM;
-        OrderedTree trees = stream ? keyspace.idTrees() : keyspace.scores();
-        int tree = stream ? StreamLayout.index(value) : Memory.getInt(value + Integer.BYTES);
+        OrderedTree trees = kind == ValueKind.ZSET_TREE ? keyspace.scores() : keyspace.idTrees();
+        int tree =
+                switch (kind) {
+                    case ValueKind.STREAM -> StreamLayout.index(value);
+                    case ValueKind.ARRAY -> ArrayLayout.index(value);
+                    default -> Memory.getInt(value + Integer.BYTES);
+                };
         visits++;
         if (passed >= trees.size(tree)) {
             return 0;

@@ -48,8 +48,12 @@ final class OutgoingKeys {
         this.context = context;
         this.request = request;
         this.mode = request.replace() ? KeyBatch.Mode.REPLACE : KeyBatch.Mode.CREATE;
+        DataFormat first =
+                EntryDump.configuredFormat(context) == DataFormat.REDIS_8_8
+                        ? DataFormat.REDIS_8_8
+                        : DataFormat.REDIS;
         for (byte[] key : request.keys()) {
-            unsent.add(new Attempt(new KeyName(request.database(), key), DataFormat.REDIS));
+            unsent.add(new Attempt(new KeyName(request.database(), key), first));
         }
     }
 
@@ -144,7 +148,7 @@ final class OutgoingKeys {
     }
 
     private void offerNextFormat(Attempt refused) {
-        if (refused.format == DataFormat.REDIS) {
+        if (refused.format == DataFormat.REDIS || refused.format == DataFormat.REDIS_8_8) {
             unsent.add(new Attempt(refused.key, DataFormat.VALKEY));
         } else if (EntryDump.configuredFormat(context) == DataFormat.COMMON) {
             unsent.add(new Attempt(refused.key, DataFormat.COMMON));

@@ -14,7 +14,7 @@ import dev.dunlin.formats.memory.Memory;
 /// | meta | access  | keyBytes | valueBytes | unused       | [ expiry ] | key ... | value ...    long form
 /// | u8   | u24     | u32      | u32        | u32          |
 ///
-/// meta: bits 0-3 value type and encoding (see ValueKind), bit 4 has an expiry, bit 5 long form, bit 6 snapshot mark
+/// meta: bits 0-4 value type and encoding (see ValueKind), bit 5 has an expiry, bit 6 long form, bit 7 snapshot mark
 /// expiry: Unix time in milliseconds, then the position in the list of expiring entries or, for the field of a hash, in its heap
 /// ```
 ///
@@ -30,10 +30,10 @@ public final class Entry {
     static final int EXPIRY_BYTES = 12;
 
     private static final int CACHE_LINE_BYTES = 64;
-    private static final int KIND_MASK = 0x0F;
-    private static final int EXPIRES_FLAG = 0x10;
-    private static final int LONG_FLAG = 0x20;
-    private static final int MARK_FLAG = 0x40;
+    private static final int KIND_MASK = 0x1F;
+    private static final int EXPIRES_FLAG = 0x20;
+    private static final int LONG_FLAG = 0x40;
+    private static final int MARK_FLAG = 0x80;
     private static final int SHORT_KEY_BYTES_MAX = 0xFF;
     private static final int SHORT_VALUE_BYTES_MAX = 0xFF_FFFF;
 
@@ -97,7 +97,7 @@ public final class Entry {
         }
     }
 
-    /// {@return value type and encoding, 0 to 15}
+    /// {@return value type and encoding, 0 to 31}
     public static int kind(long entry) {
         return Memory.getByte(entry) & KIND_MASK;
     }

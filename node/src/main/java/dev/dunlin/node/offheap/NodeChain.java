@@ -3,7 +3,7 @@ package dev.dunlin.node.offheap;
 
 import dev.dunlin.formats.memory.Memory;
 
-/// Values that are a doubly linked chain of blocks in native memory: large lists, and streams.
+/// Values that are a doubly linked chain of blocks in native memory: large lists, streams and arrays.
 ///
 /// ```
 /// header   0       4      8       12                      in an entry's value

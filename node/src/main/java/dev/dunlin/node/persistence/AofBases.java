@@ -100,6 +100,7 @@ public final class AofBases {
     SnapshotJob begin(Consumer<Result> onEnd) {
         int port = settings.get(Directives.PORT);
         boolean rdb = settings.get(Directives.AOF_USE_RDB_PREAMBLE);
+        DataFormat configured = DataFormat.of(settings.get(Directives.RDB_FORMAT));
         Path directory = Path.of(settings.get(Directives.DIR));
         var target =
                 new SnapshotTarget(
@@ -115,11 +116,8 @@ public final class AofBases {
                         new SnapshotForm(
                                 cut.get().orElse(null),
                                 settings.get(Directives.RDB_COMPRESSION),
-                                rdb
-                                                && DataFormat.of(
-                                                                settings.get(Directives.RDB_FORMAT))
-                                                        == DataFormat.VALKEY
-                                        ? DataFormat.VALKEY
+                                rdb && configured != DataFormat.COMMON
+                                        ? configured
                                         : DataFormat.REDIS,
                                 true,
                                 RdbWriter.Trailer.LEFT_TO_CONSUMER,

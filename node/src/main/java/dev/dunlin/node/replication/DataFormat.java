@@ -10,11 +10,13 @@ public enum DataFormat {
     COMMON,
     /// Redis since 7.4.
     REDIS,
+    /// Redis since 8.8. It is the only format with arrays, idempotent ids and released entries, so data that has some is always written like this.
+    REDIS_8_8,
     /// Valkey since 9.0.
     VALKEY;
 
     /// {@return the format with this name, in lower case as `rdb-format` has it}
     public static DataFormat of(String name) {
-        return valueOf(name.toUpperCase(Locale.ROOT));
+        return valueOf(name.toUpperCase(Locale.ROOT).replaceAll("[-.]", "_"));
     }
 }

@@ -233,6 +233,8 @@ public final class PsyncHandshake {
                         "psync2",
                         "capa",
                         ReplicaOptions.FIELD_TIMES,
+                        "capa",
+                        ReplicaOptions.RDB_14,
                         "version",
                         VALKEY_VERSION));
         if (member != null) {

@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
 final class ReplicaFeeds implements PrimaryFeed.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFeeds.class);
 
+    private static final String NEEDS_REDIS_8_8 =
+            "ERR full sync refused: the data has arrays, idempotent ids or released stream entries; upgrade the replica,"
+                    + " or set rdb-format redis-8.8 on the primary if the replica is Redis 8.8 or later";
     private static final String WOULD_LOSE_FIELD_TTLS =
             "ERR full sync refused: the data has field TTLs, which this replica would lose; on the primary, set"
                     + " repl-assume-field-ttls yes if the replica is Redis 7.4 or later, or rdb-format common to drop them";
@@ -205,13 +208,14 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
     private void refuseUnreadable() {
         for (PrimaryFeed feed : List.copyOf(waiting)) {
             if (host.formatFor(feed.options()).isEmpty()) {
+                String reason = host.hasRedis88Data() ? NEEDS_REDIS_8_8 : WOULD_LOSE_FIELD_TTLS;
                 LOG.warn(
                         "full sync refused replica={}:{} reason=\"{}\"",
                         feed.progress().ip(),
                         feed.progress().port(),
-                        WOULD_LOSE_FIELD_TTLS);
+                        reason);
                 waiting.remove(feed);
-                feed.refuse(WOULD_LOSE_FIELD_TTLS);
+                feed.refuse(reason);
             }
         }
     }

@@ -14,6 +14,9 @@ public final class ReplicaOptions {
     /// even in versions that can.
     static final String FIELD_TIMES = "dunlin-field-times";
 
+    /// Capability of the Dunlin releases that read [DataFormat#REDIS_8_8]. Redis 8.8 announces nothing that 8.0 does not.
+    static final String RDB_14 = "dunlin-rdb-14";
+
     /// Capability of Redis since 8.0, which tells its version.
     private static final String RDB_CHANNEL = "rdb-channel-repl";
 
@@ -29,6 +32,7 @@ public final class ReplicaOptions {
     private boolean rdbOnly;
     private boolean dunlin;
     private boolean redisTypes;
+    private boolean readsRdb14;
     private int valkeyVersion;
     private boolean inCluster;
     private @Nullable ReplicaIdentity identity;
@@ -68,6 +72,7 @@ public final class ReplicaOptions {
                 eof |= value.equalsIgnoreCase("eof");
                 psync2 |= value.equalsIgnoreCase("psync2");
                 dunlin |= value.equalsIgnoreCase(FIELD_TIMES);
+                readsRdb14 |= value.equalsIgnoreCase(RDB_14);
                 redisTypes |=
                         value.equalsIgnoreCase(FIELD_TIMES) || value.equalsIgnoreCase(RDB_CHANNEL);
             }
@@ -159,13 +164,28 @@ public final class ReplicaOptions {
         if (format() != DataFormat.COMMON) {
             return Optional.of(format());
         }
-        boolean isServer = psync2 && !rdbOnly;
-        if (!isServer || configured == DataFormat.COMMON) {
+        if (!isServer() || configured == DataFormat.COMMON) {
             return Optional.of(configured);
         }
         return assumesRedis && valkeyVersion == 0
                 ? Optional.of(DataFormat.REDIS)
                 : Optional.empty();
+    }
+
+    /// {@return whether it may be sent [DataFormat#REDIS_8_8]} A tool gets what a dump file would have.
+    ///
+    /// @param configured `rdb-format`
+    public boolean readsRedis88(DataFormat configured) {
+        return readsRdb14 || !isServer() || isAssumedRedis88(configured);
+    }
+
+    /// {@return whether `rdb-format` says that it reads [DataFormat#REDIS_8_8], and it has not named another product}
+    public boolean isAssumedRedis88(DataFormat configured) {
+        return configured == DataFormat.REDIS_8_8 && valkeyVersion == 0 && !dunlin;
+    }
+
+    private boolean isServer() {
+        return psync2 && !rdbOnly;
     }
 
     /// {@return whether it is a Dunlin node, of any release}

@@ -50,6 +50,11 @@ public interface ReplicationHost {
         return Optional.of(replica.format());
     }
 
+    /// {@return whether only [DataFormat#REDIS_8_8] can hold the data}
+    default boolean hasRedis88Data() {
+        return false;
+    }
+
     // As a replica.
 
     /// Executes one command of the primary's stream with the rights of the primary: exempt from read-only, ACL, maxmemory and

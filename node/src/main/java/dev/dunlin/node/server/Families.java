@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.TransactionCommands;
 import dev.dunlin.node.command.acl.AclCommands;
+import dev.dunlin.node.command.array.ArrayCommands;
 import dev.dunlin.node.command.cluster.ClusterCommands;
 import dev.dunlin.node.command.cluster.FailoverCommands;
 import dev.dunlin.node.command.cluster.ReplicationCommands;
@@ -73,6 +74,7 @@ public final class Families {
                 SortCommands.table(),
                 GeoCommands.table(),
                 StreamCommands.table(),
+                ArrayCommands.table(),
                 BloomFilterCommands.table(),
                 CountMinSketchCommands.table(),
                 TopKCommands.table(),

@@ -169,11 +169,21 @@ final class ReplicatedDataSet implements ReplicationHost {
 
     @Override
     public Optional<DataFormat> formatFor(ReplicaOptions replica) {
+        DataFormat configured = DataFormat.of(settings.get(Directives.RDB_FORMAT));
+        if (hasRedis88Data() || replica.isAssumedRedis88(configured)) {
+            return replica.readsRedis88(configured)
+                    ? Optional.of(DataFormat.REDIS_8_8)
+                    : Optional.empty();
+        }
         return keyspace.hasFieldTtls()
                 ? replica.formatForFieldTtls(
-                        DataFormat.of(settings.get(Directives.RDB_FORMAT)),
-                        settings.get(Directives.REPL_ASSUME_FIELD_TTLS))
+                        configured, settings.get(Directives.REPL_ASSUME_FIELD_TTLS))
                 : Optional.of(replica.format());
+    }
+
+    @Override
+    public boolean hasRedis88Data() {
+        return keyspace.redis88Data().exists();
     }
 
     /// Deletes all keys as FLUSHALL does, so that files and replicas lose them too.

@@ -26,6 +26,9 @@ public final class ExpiryAndReclaim {
 
     private static final long EXPIRE_PAUSE_MS = 3;
 
+    /// About half a millisecond of work. Each new id expires old ones too, so this is only for what is left.
+    private static final int IDEMPOTENT_IDS_PER_TICK = 4096;
+
     private final NodeLoop loop;
     private final Settings settings;
     private final Keyspace keyspace;
@@ -56,6 +59,7 @@ public final class ExpiryAndReclaim {
         if (!expiring) {
             expire();
         }
+        keyspace.idempotentIds().expire(loop.unixMs(), IDEMPOTENT_IDS_PER_TICK);
         if (keyspace.hasGarbage() && !reclaiming) {
             reclaiming = true;
             loop.submitNextTurn(this::reclaim);

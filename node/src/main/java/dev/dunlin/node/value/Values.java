@@ -2,6 +2,7 @@
 package dev.dunlin.node.value;
 
 import dev.dunlin.node.keyspace.Keyspace;
+import dev.dunlin.node.value.array.ArrayValue;
 import dev.dunlin.node.value.collection.HashValue;
 import dev.dunlin.node.value.collection.ListValue;
 import dev.dunlin.node.value.collection.SetLimits;
@@ -34,6 +35,7 @@ public final class Values {
     private final SortedSetValue otherSortedSets;
     private final StreamValue streams;
     private final StreamBuilder streamBuilder;
+    private final ArrayValue arrays;
     private final BloomFilter bloomFilters;
     private final CountMinSketch countMinSketches;
     private final TopK topKs;
@@ -54,6 +56,7 @@ public final class Values {
         this.otherSortedSets = new SortedSetValue(keyspace);
         this.streams = new StreamValue(keyspace);
         this.streamBuilder = new StreamBuilder(keyspace);
+        this.arrays = new ArrayValue(keyspace);
         this.bloomFilters = new BloomFilter(keyspace);
         this.countMinSketches = new CountMinSketch(keyspace);
         this.topKs = new TopK(keyspace);
@@ -122,6 +125,10 @@ public final class Values {
     /// {@return the builder that puts streams together from their parts}
     public StreamBuilder streamBuilder() {
         return streamBuilder;
+    }
+
+    public ArrayValue arrays() {
+        return arrays;
     }
 
     public BloomFilter bloomFilters() {

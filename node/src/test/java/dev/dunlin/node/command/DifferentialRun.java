@@ -251,6 +251,7 @@ final class DifferentialRun {
             case "set" -> List.of("SMEMBERS", key);
             case "zset" -> List.of("ZRANGE", key, "0", "-1", "WITHSCORES");
             case "stream" -> List.of("XINFO", "STREAM", key, "FULL", "COUNT", "0");
+            case "array" -> List.of("ARSCAN", key, "0", "18446744073709551614");
             default -> List.of("GET", key);
         };
     }

@@ -59,6 +59,9 @@ class HotPathAllocationTest {
                 "XADD entries * field value",
                 "XADD entries MAXLEN ~ 1000 * field value",
                 "XLEN entries",
+                "ARSET array 700 value",
+                "ARGET array 700",
+                "ARRING ring 1000 value",
                 "XRANGE entries - + COUNT 10",
                 "EXISTS key",
                 "TTL key"

@@ -116,11 +116,11 @@ final class KnownDifferences {
             new Known(REDIS_8, "geo*", (c, o, t) -> sameNumbers(o, t)),
             // LSET takes only the lower half of an index for a small list, and changes the element there.
             new Known(LATER, "lset", (c, o, t) -> o.text().equals("ERR index out of range") && t.text().equals("OK") && c.get(2).length() > 9),
-            // They lower an ENTRIESREAD that is above the number of entries ever added.
             // Trimming with DELREF or ACKED is logged as XDEL here, and so also remembers the highest deleted id.
-            new Known(LATER, "xinfo", (c, o, t) -> StreamDifferences.sameButLag(o, t)),
-
-            // Up to which length a string is stored together with its key.
+        new Known(REDIS_8,   "xinfo",                                            (c, o, t) -> c.size() > 2 && c.get(2).startsWith("trimmed") && StreamDifferences.sameButLag(o, StreamDifferences.withoutUnused(t, o))),
+        // Valkey counts a group's lag in another way after entries were deleted.
+        new Known(VALKEY,    "xinfo",                                            (c, o, t) -> StreamDifferences.sameButLag(o, t)),
+        // Up to which length a string is stored together with its key.
             new Known(LATER, "object", (c, o, t) -> Set.of("raw", "embstr", "int").containsAll(List.of(o.string(), t.string())) && !t.string().equals("int")),
             // Whether a list that has become short is compact again depends on how its elements were spread, and whether a set is that was
             // copied from a hash table, on the order of that table.
@@ -136,9 +136,15 @@ final class KnownDifferences {
 
                         // The error for an unknown command without arguments ends after its name.
             new Known(REDIS_8_8, "*", (c, o, t) -> t.isError() && o.text().equals(t.text() + ", with args beginning with: ")),
-            // XINFO STREAM has fields for XADD IDMP and XNACK, which Dunlin lacks.
-            new Known(REDIS_8_8, "xinfo", (c, o, t) -> StreamDifferences.sameButLag(o, StreamDifferences.withoutIdempotence(t))),
-            // They delete a key whose new time is over, where Redis 7 and Dunlin keep it until somebody looks for it.
+            // XINFO STREAM has the fields for XADD IDMP and XNACK even if the stream does not use them.
+        new Known(REDIS_8_8, "xinfo",                                            (c, o, t) -> o.type() == t.type() && StreamDifferences.acceptable(c, o, StreamDifferences.withoutUnused(t, o))),
+        // The servers read their clocks one after the other.
+        new Known(REDIS_8_8, "xreadgroup",                                       (c, o, t) -> StreamDifferences.sameClaims(o, t)),
+        // Most fields describe how a server stores the array.
+        new Known(REDIS_8_8, "arinfo",                                           (c, o, t) -> o.type() == t.type() && o.elements().size() == t.elements().size() && withoutLayout(o).equals(withoutLayout(t))),
+        // Redis rounds each decimal fraction to a binary one; Dunlin computes with the decimal ones.
+        new Known(REDIS_8_8, "arop",                                             (c, o, t) -> c.get(4).matches("(?i)sum|min|max") && sameSum(o, t)),
+        // They delete a key whose new time is over, where Redis 7 and Dunlin keep it until somebody looks for it.
             new Known(VALKEY.or(REDIS_8_8), "dbsize", (c, o, t) -> o.type() == ':' && t.type() == ':' && o.integer() > t.integer()),
             // So such a key does not count as changed for WATCH.
             new Known(VALKEY.or(REDIS_8_8), "exec", (c, o, t) -> o.elements().isEmpty() && !o.isError() && !o.equals(t)),
@@ -219,7 +225,7 @@ final class KnownDifferences {
         return command.size() > at ? command.get(at) : "";
     }
 
-    private static boolean isOddNumber(String word) {
+    static boolean isOddNumber(String word) {
         return word.matches("(?i)\\(?([ +]|[-+]?0x).*");
     }
 
@@ -500,5 +506,29 @@ final class KnownDifferences {
                             .containsAll(List.of(ours.text(), theirs.text()));
             default -> false;
         };
+    }
+
+    private static boolean sameSum(Reply ours, Reply theirs) {
+        if (!ours.string().matches(NUMBER) || !theirs.string().matches(NUMBER)) {
+            return false;
+        }
+        double sum = Double.parseDouble(ours.string());
+        return Math.abs(sum - Double.parseDouble(theirs.string()))
+                <= 1e-12 * Math.max(1, Math.abs(sum));
+    }
+
+    private static Reply withoutLayout(Reply arrayInfo) {
+        return StreamDifferences.without(
+                arrayInfo,
+                Set.of(
+                        "slices",
+                        "directory-size",
+                        "super-dir-entries",
+                        "slice-size",
+                        "dense-slices",
+                        "sparse-slices",
+                        "avg-dense-size",
+                        "avg-dense-fill",
+                        "avg-sparse-size"));
     }
 }

@@ -249,7 +249,8 @@ enum LaterCommands {
     STREAM_REFERENCES(peer -> peer.has("xdelex")) {
         @Override
         List<String> any(Random r) {
-            String stream = "s" + r.nextInt(3);
+            // Streams of their own, because they have a known difference.
+            String stream = "trimmed" + r.nextInt(3);
             return switch (r.nextInt(12)) {
                 case 0, 1 -> with(with(words("XDELEX", stream), references(r)), ids(r));
                 case 2, 3 ->
@@ -261,9 +262,37 @@ enum LaterCommands {
                 default -> {
                     // Redis 8.2 still waits for a group that is gone to acknowledge entries.
                     List<String> command = StreamGenerator.next(r);
-                    yield command.contains("DESTROY") ? words("XLEN", stream) : command;
+                    yield command.contains("DESTROY")
+                            ? words("XLEN", stream)
+                            : command.stream()
+                                    .map(word -> word.replaceAll("^s([012])$", "trimmed$1"))
+                                    .toList();
                 }
             };
+        }
+    },
+
+    /// XADD IDMP (Redis 8.6).
+    IDEMPOTENT_ADDS(peer -> peer.has("xcfgset")) {
+        @Override
+        List<String> any(Random r) {
+            return LaterStreamGenerator.idempotent(r);
+        }
+    },
+
+    /// XNACK (Redis 8.8) and XREADGROUP CLAIM.
+    RELEASED_ENTRIES(peer -> peer.has("xnack")) {
+        @Override
+        List<String> any(Random r) {
+            return LaterStreamGenerator.released(r);
+        }
+    },
+
+    /// Arrays (Redis 8.8).
+    ARRAYS(peer -> peer.has("arset")) {
+        @Override
+        List<String> any(Random r) {
+            return ArrayGenerator.next(r);
         }
     },
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.testkit.Await;
 import dev.dunlin.clusterbus.testkit.Repetition;
+import dev.dunlin.node.command.DataSetText.Detail;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.node.testkit.Seeds;
@@ -13,58 +14,109 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/// Commands that Redis 7.0 lacks, between a node and the newest servers as its primary and as its replica.
+/// A primary runs random commands of every family that creates data. It has two replicas: a node, and one of the newest servers. They must hold the
+/// same, also after they have saved and loaded their data. If the primary is a node, it must hold that too.
+///
+/// The log of a Redis or Valkey primary leaves out some changes of consumer groups, so its replicas can differ from it.
 @Tag("long-run")
 class LaterCommandsReplicationTest {
-    private static final int COMMANDS = Repetition.of("differential.commands", 1_500, 25_000);
-    private static final String FAMILIES =
-            "CONDITIONS|COMPARISONS|BOUNDED_COUNTERS|COUNTED_MEMBERS|POLYGONS|HASH_OPTIONS_LAST";
+    private static final int COMMANDS = Repetition.of("differential.commands", 500, 25_000);
+    private static final int ROUND = 25_000;
+    private static final String FAMILY = System.getProperty("differential.family", ".*");
+    private static final String[] OURS = {
+        "repl-diskless-sync-delay",
+        "0",
+        "enable-debug-command",
+        "yes",
+        "repl-backlog-size",
+        "64mb",
+        "save",
+        ""
+    };
 
+    @TempDir private Path primaryFolder;
     @TempDir private Path ourFolder;
     @TempDir private Path theirFolder;
 
     @ParameterizedTest
-    @CsvSource({"REDIS_8_8, true", "REDIS_8_8, false", "VALKEY_9_1, true", "VALKEY_9_1, false"})
-    void givenAReplica_whenThePrimaryRunsRandomCommands_thenBothHoldTheSameKeys(
-            Judge judge, boolean nodeIsPrimary) throws Exception {
-        try (ReferenceServer server = judge.start(theirFolder, "--repl-diskless-sync-delay", "0");
-                Node node = TestNodes.start(ourFolder, "repl-diskless-sync-delay", "0");
+    @EnumSource(names = {"REDIS_8_8", "VALKEY_9_1"})
+    void givenANodeAsPrimary_whenItRunsRandomCommands_thenAllHoldTheSame(Judge judge)
+            throws Exception {
+        try (Node primary = TestNodes.start(primaryFolder, OURS)) {
+            replicate(judge, primary.port(), true);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REDIS_8_8", "VALKEY_9_1"})
+    void givenAnotherServerAsPrimary_whenItRunsRandomCommands_thenItsReplicasHoldTheSame(
+            Judge judge) throws Exception {
+        try (ReferenceServer primary =
+                judge.start(primaryFolder, "--repl-diskless-sync-delay", "0")) {
+            replicate(judge, primary.port(), false);
+        }
+    }
+
+    private void replicate(Judge judge, int primaryPort, boolean primaryIsNode) throws Exception {
+        try (ReferenceServer server = judge.start(theirFolder);
+                Node node = TestNodes.start(ourFolder, OURS);
+                var primary = new RespConnection(primaryPort);
                 var theirs = new RespConnection(server.port());
                 var ours = new RespConnection(node.port())) {
-            RespConnection primary = nodeIsPrimary ? ours : theirs;
-            RespConnection replica = nodeIsPrimary ? theirs : ours;
-            replica.call(
-                    "REPLICAOF", "127.0.0.1", "" + (nodeIsPrimary ? node.port() : server.port()));
-            awaitCopy(primary, replica, "start");
+            primary.call("CONFIG", "SET", "proto-max-bulk-len", "1mb");
+            for (RespConnection replica : List.of(ours, theirs)) {
+                replica.call("REPLICAOF", "127.0.0.1", "" + primaryPort);
+                awaitCopy(primary, replica, "start");
+            }
             var random = new Random(Seeds.LONG_RUN);
-
-            for (Family family : LaterCommands.knownTo(Peer.of(theirs))) {
-                if (family.toString().matches(FAMILIES)) {
-                    for (int i = 0; i < COMMANDS; i++) {
-                        List<String> command = family.next(random);
-                        if (!command.getFirst().equals("CONFIG")) {
-                            primary.call(command);
-                        }
+            for (Family family : RandomCommands.familiesWithData(Peer.of(theirs))) {
+                for (int sent = 0;
+                        sent < COMMANDS && family.toString().matches(FAMILY);
+                        sent += ROUND) {
+                    RandomCommands.write(primary, family, random, Math.min(ROUND, COMMANDS - sent));
+                    RandomCommands.keepForLong(primary);
+                    awaitCopy(primary, ours, family + " " + sent);
+                    awaitCopy(primary, theirs, family + " " + sent);
+                    Detail detail =
+                            judge == Judge.VALKEY_9_1
+                                    ? Detail.OF_VALKEY_REPLICA
+                                    : Detail.OF_REDIS_REPLICA;
+                    DataSetText.assertSame(
+                            family + " beside the other replica",
+                            DataSetText.of(ours, detail),
+                            DataSetText.of(theirs, detail));
+                    if (primaryIsNode) {
+                        DataSetText.assertSame(
+                                family + " beside the primary",
+                                DataSetText.of(ours, Detail.OF_LOG),
+                                DataSetText.of(primary, Detail.OF_LOG));
                     }
-                    awaitCopy(primary, replica, family.toString());
-
-                    Map<String, String> expected = contents(primary);
-                    assertThat(expected).hasSizeGreaterThan(2);
-                    assertThat(contents(replica))
-                            .as("%s, -Dseed=%d", family, Seeds.LONG_RUN)
-                            .isEqualTo(expected);
+                    checkReload(family, ours);
+                    primary.call("FLUSHALL");
                 }
             }
-            assertThat(primary.call("INFO", "stats").string()).contains("sync_full:1\r\n");
-            assertThat(replica.call("INFO", "stats").string())
-                    .contains("unexpected_error_replies:0\r\n");
+
+            for (RespConnection replica : List.of(ours, theirs)) {
+                assertThat(replica.call("INFO", "commandstats").string().lines())
+                        .filteredOn(line -> line.matches(".*failed_calls=[1-9].*"))
+                        .isEmpty();
+                assertThat(replica.call("INFO", "stats").string().lines())
+                        .contains("unexpected_error_replies:0");
+            }
+            assertThat(primary.call("INFO", "stats").string().lines()).contains("sync_full:2");
         }
+    }
+
+    private static void checkReload(Family family, RespConnection node) throws IOException {
+        Map<String, String> before = DataSetText.of(node, Detail.EXACT);
+        assertThat(node.call("DEBUG", "RELOAD").text()).isEqualTo("OK");
+        DataSetText.assertSame(
+                family + " after a save and load", DataSetText.of(node, Detail.EXACT), before);
     }
 
     private static void awaitCopy(RespConnection primary, RespConnection replica, String mark)
@@ -73,45 +125,5 @@ class LaterCommandsReplicationTest {
         Await.until(
                 "the replica has the mark " + mark,
                 () -> replica.call("GET", "mark").string().equals(mark));
-    }
-
-    /// {@return the expiry time and the value of each key; of a hash also the expiry times of its fields}
-    private static Map<String, String> contents(RespConnection server) throws IOException {
-        Map<String, String> contents = new TreeMap<>();
-        for (Reply name : server.call("KEYS", "*").elements()) {
-            String key = name.string();
-            String type = server.call("TYPE", key).text();
-            Reply value = server.call(DifferentialRun.content(type, key));
-            List<Reply> elements = value.elements();
-            contents.put(
-                    key,
-                    type
-                            + " "
-                            + server.call("PEXPIRETIME", key)
-                            + " "
-                            + (elements.isEmpty() ? value : ""));
-            for (int i = 0; i < elements.size(); i += type.equals("set") ? 1 : 2) {
-                String element = elements.get(i).string();
-                contents.put(
-                        key + " " + element,
-                        switch (type) {
-                            case "hash" ->
-                                    elements.get(i + 1)
-                                            + " "
-                                            + server.call(
-                                                    "HPEXPIRETIME", key, "FIELDS", "1", element);
-                            // The servers print scores in different ways, and some keep no -0.
-                            case "zset" ->
-                                    ""
-                                            + (Double.parseDouble(
-                                                            elements.get(i + 1)
-                                                                    .string()
-                                                                    .replace("inf", "Infinity"))
-                                                    + 0.0);
-                            default -> "";
-                        });
-            }
-        }
-        return contents;
     }
 }

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 
 /// Where replies about streams may differ from those of redis-server 7.0.15, and why.
 ///
@@ -130,18 +133,51 @@ final class StreamDifferences {
         return plain(ours).toString().equals(plain(theirs).toString());
     }
 
-    /// {@return a reply of Redis 8.8 to XINFO STREAM without its fields for XADD IDMP and XNACK}
-    static Reply withoutIdempotence(Reply reply) {
+    /// {@return a reply of Redis 8.8 to XINFO STREAM without the fields for XADD IDMP and XNACK that say nothing}
+    ///
+    /// @param ours keeps those of XADD IDMP if it has them
+    static Reply withoutUnused(Reply reply, Reply ours) {
+        Map<String, String> unused =
+                Map.of(
+                        "idmp-duration",
+                        "100",
+                        "idmp-maxsize",
+                        "100",
+                        "pids-tracked",
+                        "0",
+                        "iids-tracked",
+                        "0",
+                        "iids-added",
+                        "0",
+                        "iids-duplicates",
+                        "0");
+        boolean used =
+                ours.elements().stream().anyMatch(field -> unused.containsKey(field.string()));
         return without(
                 reply,
-                Set.of(
-                        "idmp-duration",
-                        "idmp-maxsize",
-                        "pids-tracked",
-                        "iids-tracked",
-                        "iids-added",
-                        "iids-duplicates",
-                        "nacked-count"));
+                (name, value) ->
+                        value.text()
+                                .equals(
+                                        name.equals("nacked-count")
+                                                ? "0"
+                                                : used ? null : unused.get(name)));
+    }
+
+    /// {@return whether two replies to XREADGROUP CLAIM differ only in idle times, and only a little}
+    static boolean sameClaims(Reply ours, Reply theirs) {
+        List<Reply> our = ours.elements();
+        List<Reply> their = theirs.elements();
+        if (ours.type() != theirs.type() || our.isEmpty() || our.size() != their.size()) {
+            return ours.equals(theirs);
+        }
+        return IntStream.range(0, our.size())
+                .allMatch(i ->
+                        our.size() == 4
+                                        && i == 2
+                                        && our.get(i).type() == ':'
+                                        && their.get(i).type() == ':'
+                                ? Math.abs(our.get(i).integer() - their.get(i).integer()) < CLOCK_MS
+                                : sameClaims(our.get(i), their.get(i)));
     }
 
     private static List<String> consumers(Reply reply) {
@@ -185,14 +221,20 @@ final class StreamDifferences {
     }
 
     /// {@return the reply without these fields of its maps}
-    private static Reply without(Reply reply, Set<String> fields) {
+    static Reply without(Reply reply, Set<String> fields) {
+        return without(reply, (name, _) -> fields.contains(name));
+    }
+
+    private static Reply without(Reply reply, BiPredicate<String, Reply> fields) {
         if (reply.type() != '*' && reply.type() != '%') {
             return reply;
         }
         List<Reply> kept = new ArrayList<>();
         List<Reply> elements = reply.elements();
         for (int i = 0; i < elements.size(); i++) {
-            if (elements.get(i).type() == '$' && fields.contains(elements.get(i).string())) {
+            if (elements.get(i).type() == '$'
+                    && i + 1 < elements.size()
+                    && fields.test(elements.get(i).string(), elements.get(i + 1))) {
                 i++;
             } else {
                 kept.add(without(elements.get(i), fields));

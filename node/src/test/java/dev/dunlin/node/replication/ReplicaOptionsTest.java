@@ -70,6 +70,22 @@ class ReplicaOptionsTest {
         assertThat(options.formatForFieldTtls(configured, assumed).orElse(null)).isEqualTo(format);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "capa eof rdb-only 1, REDIS, true",
+        "capa psync2 capa rdb-channel-repl, REDIS, false",
+        "capa psync2 capa rdb-channel-repl, REDIS_8_8, true",
+        "capa psync2 version 9.1.2, REDIS_8_8, false",
+        "capa psync2 capa dunlin-field-times, REDIS_8_8, false",
+        "capa psync2 capa dunlin-field-times capa dunlin-rdb-14, COMMON, true",
+    })
+    void givenDataOfRedis88_whenAReaderAsksForIt_thenOnlyOneThatMayReadItGetsIt(
+            String words, DataFormat configured, boolean reads) {
+        options.accept(List.of(words.split(" ")));
+
+        assertThat(options.readsRedis88(configured)).isEqualTo(reads);
+    }
+
     @Test
     void givenMistakes_whenAnswered_thenTheErrorsAreRediss() throws Exception {
         try (var redis = new RedisServer(directory)) {

@@ -33,7 +33,8 @@ final class ScriptedPrimary implements AutoCloseable {
         connection.expect("PING");
         connection.send("+PONG\r\n");
         connection.expect("REPLCONF listening-port 0");
-        connection.expect("REPLCONF capa eof capa psync2 capa dunlin-field-times version 9.0.0");
+        connection.expect(
+                "REPLCONF capa eof capa psync2 capa dunlin-field-times capa dunlin-rdb-14 version 9.0.0");
         connection.send("+OK\r\n+OK\r\n");
         return connection;
     }

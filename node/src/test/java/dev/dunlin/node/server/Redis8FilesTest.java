@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
-import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.node.tools.CheckRdb;
 import java.io.ByteArrayInputStream;
@@ -19,7 +18,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -94,46 +92,29 @@ class Redis8FilesTest {
         }
     }
 
-    @Test
-    void givenAStreamOfRedis88_whenImportKeepsItsPayload_thenThatHasTheTypeOfRedis72()
-            throws Exception {
-        try (var reader = reader(fixture("8.8-all"));
-                Node node = TestNodes.start(dir)) {
-            reader.keepPayloads(4096);
-            RdbRecord record;
-            do {
-                record = reader.next();
-            } while (!(record instanceof RdbRecord.Entry entry
-                    && Arrays.equals(entry.key(), "stream".getBytes(UTF_8))));
-
-            byte[] payload = requireNonNull(reader.payload());
-
-            assertThat(payload[0]).isEqualTo((byte) 21);
-            assertThat(restore(node, "k", payload)).isEqualTo("+OK");
-            assertStream(node, "k");
-        }
-    }
-
     @ParameterizedTest
     @CsvSource({
-        "array, is an array (ARSET), delete the array",
-        "idmp, is a stream with idempotency state (XADD IDMP), IDMP-DURATION",
-        "nack, is a stream with pending entries that have no consumer (XNACK), XAUTOCLAIM"
+        "array, ARGET k 0, $x",
+        "idmp, XLEN k, :1",
+        "nack, XPENDING k g - + 1, [[$1-1 $ :-1 :1]]"
     })
-    void givenDataThatDunlinLacks_whenItIsRead_thenItIsRefusedByNameWithTheNextStep(
-            String name, String what, String nextStep) throws Exception {
+    void givenDataOfRedis88_whenItIsRestoredCheckedOrLoaded_thenItIsThere(
+            String name, String command, String reply) throws Exception {
         try (Node node = TestNodes.start(dir.resolve("running"))) {
-            assertThat(restore(node, "k", fixture(name + "-payload"))).contains(what, nextStep);
-            assertThat(ask(node, "DBSIZE")).isEqualTo(":0");
+            assertThat(restore(node, "k", fixture(name + "-payload"))).isEqualTo("+OK");
+            assertThat(ask(node, command)).isEqualTo(reply);
         }
         Path dump = Files.write(dir.resolve("dump.rdb"), fixture(name + "-file"));
-        var report = new ByteArrayOutputStream();
 
-        assertThat(CheckRdb.run(List.of(dump.toString()), new PrintStream(report, true, UTF_8)))
-                .isEqualTo(1);
-
-        assertThat(report.toString(UTF_8)).contains("the key 'k' " + what, nextStep);
-        assertThatThrownBy(this::load).hasMessageContainingAll("the key 'k' " + what, nextStep);
+        assertThat(
+                        CheckRdb.run(
+                                List.of(dump.toString()),
+                                new PrintStream(new ByteArrayOutputStream(), true, UTF_8)))
+                .isZero();
+        try (Node node = TestNodes.start(dir)) {
+            node.ready().get(30, TimeUnit.SECONDS);
+            assertThat(ask(node, command)).isEqualTo(reply);
+        }
     }
 
     /// Only a module can make such a key, so the file is made by hand: one kind of metadata with the number 5.
@@ -148,10 +129,9 @@ class Redis8FilesTest {
                 .hasMessageContaining("the key 'k' has key metadata of a module");
     }
 
-    /// These are commands that Redis 8.8 logs as they were sent.
+    /// Redis logs most commands as they were sent, so a later release may log such ones.
     @ParameterizedTest
-    @ValueSource(
-            strings = {"SET k v NEWOPTION w", "XADD k IDMP producer id 1-0 a b", "ARSET k 0 x"})
+    @ValueSource(strings = {"SET k v NEWOPTION w", "NEWCOMMAND k 0 x"})
     void givenAWriteThatDunlinLacks_whenTheAppendOnlyFileIsLoaded_thenTheNodeDoesNotStartWithoutIt(
             String command) throws Exception {
         Path files = Files.createDirectory(dir.resolve("appendonlydir"));

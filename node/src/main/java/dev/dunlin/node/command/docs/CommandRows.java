@@ -24,6 +24,7 @@ public final class CommandRows {
                     "list",
                     "hash",
                     "string",
+                    "array",
                     "bitmap",
                     "hyperloglog",
                     "geo",

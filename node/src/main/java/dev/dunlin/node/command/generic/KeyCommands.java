@@ -237,6 +237,7 @@ public final class KeyCommands {
             case ValueKind.LIST_QUICKLIST -> ctx.values().lists().open(ref).copyTo(copied);
             case ValueKind.ZSET_TREE -> ctx.values().sortedSets().open(ref).copyTo(value);
             case ValueKind.STREAM -> ctx.values().streams().open(ref).copyTo(copied);
+            case ValueKind.ARRAY -> ctx.values().arrays().open(ref).copyTo(value);
             case ValueKind.VECTOR_SET -> {
                 Memory.copy(Entry.value(entry), value, Entry.valueBytes(entry));
                 ctx.values().vectorSets().open(ref).copyTo(copied);

@@ -2,6 +2,7 @@
 package dev.dunlin.node.command.generic;
 
 import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.rdb.ArrayElements;
 import dev.dunlin.formats.rdb.FieldTtlTrailer;
 import dev.dunlin.formats.rdb.LongString;
 import dev.dunlin.formats.rdb.RdbValue;
@@ -16,6 +17,7 @@ import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.node.value.array.ArrayValue;
 import dev.dunlin.node.value.collection.HashValue;
 import dev.dunlin.node.value.collection.ListValue;
 import dev.dunlin.node.value.collection.OpenValue;
@@ -102,6 +104,8 @@ final class RestoredValue {
                     fill(ctx.values().sets(), members, made -> made.add(counted(members.member())));
             case RdbValue.ScoredMembers members -> sortedSet(members);
             case RdbValue.StreamParts parts -> stream(parts);
+            case ArrayElements elements ->
+                    fill(ctx.values().arrays(), elements, made -> addIndexed(made, elements));
             // Not counted, and so in one slice: the builder knows one set at a time.
             case VectorElements elements ->
                     fill(ctx.values().vectorSets(), elements, made -> addVector(made, elements));
@@ -221,6 +225,11 @@ final class RestoredValue {
             made.expireIfPresent(pairs.field(), pairs.timeMs());
         }
         return fresh;
+    }
+
+    private boolean addIndexed(ArrayValue made, ArrayElements elements) {
+        made.nextInsertion(elements.nextInsertion());
+        return made.set(elements.index(), counted(elements.value()));
     }
 
     private boolean push(ListValue made, Blob element) {

@@ -12,6 +12,8 @@ import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.DoubleText;
 import dev.dunlin.node.value.Values;
+import dev.dunlin.node.value.array.ArrayCursor;
+import dev.dunlin.node.value.array.ArrayValue;
 import dev.dunlin.node.value.collection.HashValue;
 import dev.dunlin.node.value.collection.ListValue;
 import dev.dunlin.node.value.stream.StreamCursor;
@@ -37,10 +39,14 @@ public final class DataSetDigest {
     private static final int TYPE_LIST = 1;
     private static final int TYPE_SORTED_SET = 3;
     private static final int TYPE_HASH = 4;
+    private static final int TYPE_ARRAY = 7;
     private static final int TYPE_STREAM = 6;
     private static final int TYPE_MODULE = 5;
     private static final byte[] EXPIRES = "!!expire!!".getBytes(US_ASCII);
     private static final byte[] FIELD_EXPIRES = "!!hexpire!!".getBytes(US_ASCII);
+
+    private static final byte[] EMPTY_INDEX = "(null)".getBytes(US_ASCII);
+    private static final long EMPTY_INDEXES_MAX = 100_000;
 
     private final Keyspace keyspace;
     private final Values values;
@@ -129,6 +135,9 @@ public final class DataSetDigest {
         } else if (ValueKind.isStream(Entry.kind(entry))) {
             mix(digest, number(TYPE_STREAM));
             addEntries(digest, values.streams().open(ref));
+        } else if (ValueKind.isArray(Entry.kind(entry))) {
+            mix(digest, number(TYPE_ARRAY));
+            addElements(digest, values.arrays().open(ref));
         } else if (Entry.kind(entry) == ValueKind.SKETCH) {
             mix(digest, number(TYPE_MODULE));
             mix(digest, new Native(Entry.value(entry), Entry.valueBytes(entry)));
@@ -140,6 +149,22 @@ public final class DataSetDigest {
         }
         if (Entry.expires(entry)) {
             xor(digest, EXPIRES);
+        }
+    }
+
+    /// Redis mixes in a word for each empty index. That could take years, so an array with very many of them mixes in its indexes.
+    private void addElements(byte[] digest, ArrayValue array) {
+        boolean sparse =
+                Long.compareUnsigned(array.length() - array.count(), EMPTY_INDEXES_MAX) > 0;
+        long expected = 0;
+        for (ArrayCursor cursor = array.range(0, ArrayValue.INDEX_MAX); cursor.next(); expected++) {
+            if (sparse) {
+                mix(digest, Long.toUnsignedString(cursor.index()).getBytes(US_ASCII));
+            }
+            for (; !sparse && expected < cursor.index(); expected++) {
+                mix(digest, EMPTY_INDEX);
+            }
+            mix(digest, new Native(cursor.address(), cursor.bytes()));
         }
     }
 

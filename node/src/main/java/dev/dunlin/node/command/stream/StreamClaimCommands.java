@@ -86,7 +86,9 @@ public final class StreamClaimCommands {
                                     RespError.quoted(args.copy(i), Integer.MAX_VALUE)));
                 }
             }
-            if (options.deliveredMs < 0 || options.deliveredMs > ctx.unixMs()) {
+            // A primary's clock may be ahead. Its time is kept, so that both have the same.
+            boolean future = options.deliveredMs > ctx.unixMs() && !ctx.client().fromPrimary();
+            if (options.deliveredMs < 0 || future) {
                 options.deliveredMs = ctx.unixMs();
             }
             return options;
@@ -127,8 +129,8 @@ public final class StreamClaimCommands {
                 }
             } else {
                 int delivery = groups.findDelivery(group, id.ms(), id.seq());
-                logged = delivery != StreamGroups.MISSING;
-                if (logged) {
+                logged = delivery != StreamGroups.MISSING && !groups.isReleased(delivery);
+                if (delivery != StreamGroups.MISSING) {
                     drop(ctx, stream, args, args.copy(i), group, delivery, id);
                 }
             }
@@ -190,25 +192,22 @@ public final class StreamClaimCommands {
         if (options.deliveries >= 0) {
             deliveries = options.deliveries;
         } else if (!options.justIds) {
-            deliveries++;
+            deliveries = groups.oneMoreDelivery(delivery);
         }
-        groups.delivered(delivery, options.deliveredMs, deliveries);
-        take(ctx, stream, args, args.copy(idArgument), group, consumer, delivery, id);
+        groups.deliverAgain(group, delivery, consumer, id, options.deliveredMs, deliveries);
+        taken(ctx, stream, args, args.copy(idArgument), group, delivery);
         return true;
     }
 
-    private static void take(
+    private static void taken(
             CommandContext ctx,
             StreamValue stream,
             Args args,
             byte[] idText,
             int group,
-            int consumer,
-            int delivery,
-            StreamId id) {
+            int delivery) {
         StreamGroups groups = stream.groups();
-        groups.assign(delivery, id.ms(), id.seq(), consumer);
-        groups.activeMs(consumer, ctx.unixMs());
+        groups.activeMs(groups.consumer(delivery), ctx.unixMs());
         ctx.changed();
         log(ctx, stream, args, idText, group, delivery);
     }
@@ -222,7 +221,11 @@ public final class StreamClaimCommands {
             int group,
             int delivery,
             StreamId id) {
-        log(ctx, stream, args, idText, group, delivery);
+        if (stream.groups().isReleased(delivery)) {
+            StreamEffects.acknowledged(ctx, args.copy(1), args.copy(2), idText);
+        } else {
+            log(ctx, stream, args, idText, group, delivery);
+        }
         stream.groups().acknowledge(group, delivery, id.ms(), id.seq());
         ctx.changed();
     }
@@ -298,10 +301,15 @@ public final class StreamClaimCommands {
             }
             // The idle time is negative if the clock has gone back since the delivery.
             if (groups.isIdle(delivery, minIdleMs, ctx.unixMs())) {
-                groups.delivered(
-                        delivery, ctx.unixMs(), groups.deliveries(delivery) + (justIds ? 0 : 1));
+                groups.deliverAgain(
+                        group,
+                        delivery,
+                        consumer,
+                        id,
+                        ctx.unixMs(),
+                        justIds ? groups.deliveries(delivery) : groups.oneMoreDelivery(delivery));
                 byte[] idText = StreamId.text(id.ms(), id.seq());
-                take(ctx, stream, args, idText, group, consumer, delivery, id);
+                taken(ctx, stream, args, idText, group, delivery);
                 claimed.add(id.ms(), id.seq());
                 count--;
             }

@@ -45,6 +45,9 @@ public final class StreamCommands {
         command("xreadgroup", -7,    StreamRead.GROUP_KEYS,             StreamReadCommands::xreadgroup, "stream", WRITE, BLOCKING, MOVABLEKEYS)
                 .reaching(StreamRead::visitKeys),
         command("xack",       -4,    KeySpec.first("RW", "update"),     StreamPendingCommands::xack,   "stream", WRITE, FAST),
+        command("xnack",      -7,    KeySpec.first("RW", "update"),     StreamNackCommand::xnack,      "stream", WRITE, FAST),
+        command("xcfgset",    -2,    KeySpec.first("RW", "update"),     StreamIdempotencyCommands::xcfgset, "stream", WRITE, FAST),
+        command("xidmprecord", 5,    KeySpec.first("RW", "update"),     StreamIdempotencyCommands::xidmprecord, "stream", WRITE, DENYOOM, FAST),
         command("xpending",   -3,    KeySpec.first("RO", "access"),     StreamPendingCommands::xpending, "stream", READONLY),
         command("xclaim",     -6,    KeySpec.first("RW", "update"),     StreamClaimCommands::xclaim,   "stream", WRITE, FAST),
         command("xautoclaim", -6,    KeySpec.first("RW", "delete"),     StreamClaimCommands::xautoclaim, "stream", WRITE, FAST),
@@ -77,28 +80,58 @@ public final class StreamCommands {
             reply.nil();
             return;
         }
+        StreamId id = ctx.values().streams().newId();
+        IdempotentAdd idempotent =
+                options != null && options.idempotent().isGiven() ? options.idempotent() : null;
+        if (options != null && idempotent != null) {
+            idempotent.prepare(ctx, args, idPosition + 1);
+            if (idempotent.isDuplicate(ctx, args, there, options.idGiven(), id)) {
+                Streams.replyId(ctx.values().streams(), id, reply);
+                return;
+            }
+        }
         if (options != null) {
             options.requireRoom(there);
         }
-        StreamId id = ctx.values().streams().newId();
         nextId(ctx, there, options, id);
         StreamValue stream = there != null ? there : Streams.create(ctx, args, 1);
         stream.append(id, args, idPosition + 1, fields / 2);
         ctx.changed(args, 1);
         Streams.replyId(stream, id, reply);
-        if (options != null) {
-            if (options.apply(ctx, stream) > 0) {
-                ctx.listeners().emit("xtrim", args, 1);
-            }
+        if (options == null) {
+            logAdd(ctx, args, null, stream, id);
+            return;
         }
+        long trimmed = options.apply(ctx, stream);
+        if (trimmed > 0) {
+            ctx.listeners().emit("xtrim", args, 1);
+        }
+        if (idempotent == null && !options.hasRule()) {
+            logAdd(ctx, args, options, stream, id);
+            return;
+        }
+        // XIDMPRECORD needs the entry, so it comes before the trimming.
+        options.logEntry(ctx, args, id);
+        if (idempotent != null) {
+            idempotent.added(ctx, args, stream, id);
+        }
+        options.logTrimmed(ctx, args, stream, trimmed);
+    }
+
+    /// Logs XADD as one command, with the id that it has chosen and with exactly what it has trimmed.
+    private static void logAdd(
+            CommandContext ctx,
+            Args args,
+            @Nullable StreamTrim options,
+            StreamValue stream,
+            StreamId id) {
         boolean generated = options == null || !options.idGiven() || !options.sequenceGiven();
         boolean rough = options != null && options.isRough();
-        if (options != null && options.hasRule()) {
-            options.log(ctx, args, id);
-        } else if (ctx.effects().listening() && (generated || rough)) {
+        if (ctx.effects().listening() && (generated || rough)) {
             byte[][] command = args.copyAll();
             if (generated) {
-                command[idPosition] = StreamId.text(id.ms(), id.seq());
+                command[options == null ? 2 : options.idPosition()] =
+                        StreamId.text(id.ms(), id.seq());
             }
             if (options != null && rough) {
                 options.makeExact(command, stream);
@@ -191,7 +224,7 @@ public final class StreamCommands {
         if (stream != null && trimmed > 0) {
             ctx.changed(args, 1, trimmed);
             if (trim.hasRule()) {
-                trim.log(ctx, args, null);
+                trim.logTrimmed(ctx, args, stream, trimmed);
             } else if (trim.isRough() && ctx.effects().listening()) {
                 byte[][] command = args.copyAll();
                 trim.makeExact(command, stream);

@@ -33,12 +33,19 @@ final class StreamDeletions {
 
     private final StreamId known = new StreamId();
     private boolean first;
+    private boolean marksDeleted = true;
     private int count;
 
     StreamDeletions(CommandContext ctx, StreamValue stream, References rule) {
         this.ctx = ctx;
         this.stream = stream;
         this.rule = rule;
+    }
+
+    /// Says that the entries are trimmed. Redis does not count that for the highest deleted id. A primary does, because it logs XDEL.
+    StreamDeletions trimming() {
+        marksDeleted = !ctx.client().fromPrimary();
+        return this;
     }
 
     /// {@return [#DELETED], [#REFERENCED] or [#MISSING]}
@@ -56,7 +63,7 @@ final class StreamDeletions {
             return MISSING;
         }
         first |= stream.firstId(known).comparedTo(id) == 0;
-        if (stream.maxDeletedId(known).comparedTo(id) < 0) {
+        if (marksDeleted && stream.maxDeletedId(known).comparedTo(id) < 0) {
             stream.setMaxDeletedId(id);
         }
         stream.delete(id.ms(), id.seq());

@@ -17,6 +17,7 @@ import java.util.List;
 /// Thread: the node's loop.
 final class StreamEffects {
     private static final byte[] XCLAIM = bytes("XCLAIM");
+    private static final byte[] XACK = bytes("XACK");
     private static final byte[] XGROUP = bytes("XGROUP");
     private static final byte[] SETID = bytes("SETID");
     private static final byte[] CREATE_CONSUMER = bytes("CREATECONSUMER");
@@ -81,6 +82,10 @@ final class StreamEffects {
             words.add(bytes(Long.toString(ctx.unixMs())));
             ctx.effects().instead(words.toArray(byte[][]::new));
         }
+    }
+
+    static void acknowledged(CommandContext ctx, byte[] key, byte[] groupName, byte[] id) {
+        ctx.effects().instead(XACK, key, groupName, id);
     }
 
     /// Logs how far a group has read.

@@ -6,6 +6,7 @@ import static dev.dunlin.node.command.args.Flag.DENYOOM;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.STALE;
 import static dev.dunlin.node.command.args.Flag.WRITE;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -61,15 +62,17 @@ public final class StreamGroupCommands {
     }
 
     /// The options of CREATE and SETID.
-    private record Options(boolean makesStream, long entriesRead) {
+    private record Options(boolean makesStream, long entriesRead, int entriesReadArgument) {
         static Options parse(Args args, boolean create) {
             boolean makesStream = false;
             long entriesRead = StreamGroups.UNKNOWN;
+            int argument = 0;
             for (int i = 5; i < args.count(); i++) {
                 if (create && args.is(i, "mkstream")) {
                     makesStream = true;
                 } else if (args.is(i, "entriesread") && i + 1 < args.count()) {
-                    entriesRead = args.longAt(++i);
+                    argument = ++i;
+                    entriesRead = args.longAt(argument);
                     if (entriesRead < 0 && entriesRead != StreamGroups.UNKNOWN) {
                         throw new CommandException(RespError.ENTRIES_READ_NEGATIVE);
                     }
@@ -77,8 +80,23 @@ public final class StreamGroupCommands {
                     throw syntax(args);
                 }
             }
-            return new Options(makesStream, entriesRead);
+            return new Options(makesStream, entriesRead, argument);
         }
+    }
+
+    /// {@return ENTRIESREAD, but no more than the entries that were ever added} Older replicas do not lower it, so they are sent the result.
+    private static long entriesRead(
+            CommandContext ctx, Args args, StreamValue stream, Options options) {
+        if (options.entriesRead <= stream.entriesAdded()) {
+            return options.entriesRead;
+        }
+        if (ctx.effects().listening()) {
+            byte[][] command = args.copyAll();
+            command[options.entriesReadArgument] =
+                    Long.toString(stream.entriesAdded()).getBytes(US_ASCII);
+            ctx.effects().instead(command);
+        }
+        return stream.entriesAdded();
     }
 
     private static CommandException syntax(Args args) {
@@ -136,7 +154,12 @@ public final class StreamGroupCommands {
         if (find(stream, args) != StreamGroups.MISSING) {
             throw new CommandException(RespError.BUSY_GROUP);
         }
-        stream.groups().create(args.address(3), args.bytes(3), id, options.entriesRead);
+        stream.groups()
+                .create(
+                        args.address(3),
+                        args.bytes(3),
+                        id,
+                        entriesRead(ctx, args, stream, options));
         if (there == null) {
             ctx.changed(args, 2);
             ctx.listeners().emit("xgroup-create", args, 2);
@@ -162,7 +185,7 @@ public final class StreamGroupCommands {
             StreamIds.parseAny(args, 4, id);
         }
         stream.groups().setLastId(group, id);
-        stream.groups().entriesRead(group, options.entriesRead);
+        stream.groups().entriesRead(group, entriesRead(ctx, args, stream, options));
         ctx.changed();
         ctx.listeners().emit("xgroup-setid", args, 2);
         reply.ok();

@@ -17,6 +17,7 @@ import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.stream.StreamCursor;
 import dev.dunlin.node.value.stream.StreamGroups;
 import dev.dunlin.node.value.stream.StreamId;
+import dev.dunlin.node.value.stream.StreamIdempotency;
 import dev.dunlin.node.value.stream.StreamValue;
 import java.util.List;
 
@@ -122,7 +123,10 @@ public final class StreamInfoCommands {
                 }
             }
         }
-        reply.map(full ? 9 : 10);
+        // Clients from before Redis 8.6 may refuse unknown fields, so a stream has those of IDMP
+        // and XNACK only if it uses them.
+        StreamIdempotency idempotency = stream.idempotency();
+        reply.map((full ? 9L : 10L) + (idempotency.isUsed() ? 6 : 0));
         var id = new StreamId();
         number(reply, "length", stream.length());
         number(reply, "radix-tree-keys", stream.nodeCount());
@@ -131,6 +135,14 @@ public final class StreamInfoCommands {
         id(stream, reply, "max-deleted-entry-id", stream.maxDeletedId(id));
         number(reply, "entries-added", stream.entriesAdded());
         id(stream, reply, "recorded-first-entry-id", stream.firstId(id));
+        if (idempotency.isUsed()) {
+            number(reply, "idmp-duration", idempotency.limits().durationSeconds());
+            number(reply, "idmp-maxsize", idempotency.limits().idsMax());
+            number(reply, "pids-tracked", idempotency.producers());
+            number(reply, "iids-tracked", idempotency.ids());
+            number(reply, "iids-added", idempotency.counts().added());
+            number(reply, "iids-duplicates", idempotency.counts().duplicates());
+        }
         if (full) {
             full(stream, count, reply);
             return;
@@ -168,10 +180,14 @@ public final class StreamInfoCommands {
         reply.array(all.length);
         for (int group : all) {
             int pending = groups.groupPending(group);
-            reply.map(7);
+            int released = groups.idleOrder().released(group);
+            reply.map(released > 0 ? 8 : 7);
             name(groups, group, reply);
             progress(stream, group, reply);
             number(reply, "pel-count", pending);
+            if (released > 0) {
+                number(reply, "nacked-count", released);
+            }
             reply.bulk("pending");
             pending(stream, groups.seekGroup(group, 0, 0), limited(pending, count), true, reply);
             int[] consumers = groups.sortedConsumers(group);
@@ -209,8 +225,7 @@ public final class StreamInfoCommands {
             reply.array(withConsumer ? 4 : 3);
             Streams.replyId(stream, groups.ms(at), groups.seq(at), reply);
             if (withConsumer) {
-                int consumer = groups.consumer(delivery);
-                reply.bulk(groups.nameAddress(consumer), groups.nameBytes(consumer));
+                Streams.replyConsumer(groups, delivery, reply);
             }
             reply.integer(groups.deliveredMs(delivery));
             reply.integer(groups.deliveries(delivery));

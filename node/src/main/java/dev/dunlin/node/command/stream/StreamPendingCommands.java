@@ -155,11 +155,13 @@ public final class StreamPendingCommands {
         for (long i = 0; i < found; i++) {
             at = next(ctx, groups, at, end, minIdleMs);
             int delivery = groups.delivery(at);
-            int consumer = groups.consumer(delivery);
             reply.array(4);
             Streams.replyId(stream, groups.ms(at), groups.seq(at), reply);
-            reply.bulk(groups.nameAddress(consumer), groups.nameBytes(consumer));
-            reply.integer(Math.max(0, ctx.unixMs() - groups.deliveredMs(delivery)));
+            Streams.replyConsumer(groups, delivery, reply);
+            reply.integer(
+                    groups.isReleased(delivery)
+                            ? -1
+                            : Math.max(0, ctx.unixMs() - groups.deliveredMs(delivery)));
             reply.integer(groups.deliveries(delivery));
             at = groups.next(at);
         }

@@ -29,11 +29,20 @@ final class StreamRead {
     static final long NO_BLOCK = -1;
 
     private static final int NO_GROUP = 0;
+    private static final long NO_CLAIM = -1;
+    private static final RespError XREAD_WITH_CLAIM =
+            RespError.of(
+                    "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead.");
+    private static final RespError BAD_MIN_IDLE =
+            RespError.of("ERR min-idle-time is not an integer or out of range");
+    private static final RespError NEGATIVE_MIN_IDLE =
+            RespError.of("ERR min-idle-time must be a positive integer");
 
     private boolean ofGroup;
     private long count;
     private long timeoutMs = NO_BLOCK;
     private boolean noAck;
+    private long minIdleMs = NO_CLAIM;
     private int group = NO_GROUP;
     private int firstKey;
     private int streams;
@@ -89,6 +98,10 @@ final class StreamRead {
                 }
                 group = i + 1;
                 i += 2;
+            } else if (args.is(i, "claim") && more > 0) {
+                CommandException.check(ofGroup, XREAD_WITH_CLAIM);
+                minIdleMs = args.longAt(++i, BAD_MIN_IDLE);
+                CommandException.check(minIdleMs >= 0, NEGATIVE_MIN_IDLE);
             } else if (args.is(i, "noack")) {
                 if (!ofGroup) {
                     throw new CommandException(RespError.XREAD_WITH_NOACK);
@@ -124,6 +137,15 @@ final class StreamRead {
     /// {@return whether entries need no acknowledgement}
     boolean noAck() {
         return noAck;
+    }
+
+    /// {@return whether idle pending entries are taken before new ones}
+    boolean claims() {
+        return minIdleMs != NO_CLAIM;
+    }
+
+    long minIdleMs() {
+        return minIdleMs;
     }
 
     int streams() {

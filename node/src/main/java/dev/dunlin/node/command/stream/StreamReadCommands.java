@@ -16,6 +16,7 @@ import dev.dunlin.node.value.stream.StreamId;
 import dev.dunlin.node.value.stream.StreamValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// XREAD and XREADGROUP.
@@ -87,7 +88,30 @@ public final class StreamReadCommands {
                         ValueKind::isStream,
                         request.ofGroup(),
                         request.timeoutMs(),
-                        ReplyWriter::nilArray));
+                        ReplyWriter::nilArray,
+                        request.claims() ? claimWaitMs(ctx, args, request) : 0));
+    }
+
+    /// {@return after how long to look for idle entries again}
+    private static long claimWaitMs(CommandContext ctx, Args args, StreamRead request) {
+        long waitMs = IdleEntries.WAIT_MS_MAX;
+        for (int i = 0; i < request.streams(); i++) {
+            StreamValue stream = Objects.requireNonNull(Streams.write(ctx, args, request.key(i)));
+            waitMs = Math.min(waitMs, idleEntries(ctx, stream, args, request).waitMs());
+        }
+        return waitMs;
+    }
+
+    private static IdleEntries idleEntries(
+            CommandContext ctx, StreamValue stream, Args args, StreamRead request) {
+        return new IdleEntries(
+                stream, findGroup(stream, args, request), request.minIdleMs(), ctx.unixMs());
+    }
+
+    /// {@return how many idle entries the command may claim from a stream, up to `max`}
+    private static long claimable(
+            CommandContext ctx, StreamValue stream, Args args, StreamRead request, long max) {
+        return request.claims() ? idleEntries(ctx, stream, args, request).count(max) : 0;
     }
 
     /// Works out the ids to read after.
@@ -153,8 +177,9 @@ public final class StreamReadCommands {
         int ready = 0;
         for (int i = 0; i < request.streams(); i++) {
             StreamValue stream = Streams.read(ctx, args, request.key(i));
-            if (isReady(stream, args, request, i, behind)
-                    && (!request.ofGroup() || leavesSomething(stream, args, request, i, behind))) {
+            if (isReady(ctx, stream, args, request, i, behind)
+                    && (!request.ofGroup()
+                            || leavesSomething(ctx, stream, args, request, i, behind))) {
                 ready++;
             }
         }
@@ -167,7 +192,7 @@ public final class StreamReadCommands {
         }
         for (int i = 0; i < request.streams(); i++) {
             StreamValue stream = Streams.read(ctx, args, request.key(i));
-            boolean serves = isReady(stream, args, request, i, behind);
+            boolean serves = isReady(ctx, stream, args, request, i, behind);
             if (serves) {
                 if (!reply.resp3()) {
                     reply.array(2);
@@ -209,7 +234,8 @@ public final class StreamReadCommands {
             deliver(ctx, stream, args, request, number, consumer, reply);
         } else {
             behind.increment();
-            List<byte[]> ids = history(ctx, stream, consumer, behind, request.count(), reply);
+            List<byte[]> ids =
+                    history(ctx, stream, group, consumer, behind, request.count(), reply);
             StreamEffects.deliveredAgain(
                     ctx, args, request.key(number), request.group(), request.consumer(), ids);
         }
@@ -220,6 +246,7 @@ public final class StreamReadCommands {
     ///
     /// @param behind is set to the id after which the entries begin
     private static boolean isReady(
+            CommandContext ctx,
             @Nullable StreamValue stream,
             Args args,
             StreamRead request,
@@ -235,12 +262,16 @@ public final class StreamReadCommands {
                 return group != StreamGroups.MISSING;
             }
             stream.groups().lastId(group, behind);
+            if (claimable(ctx, stream, args, request, 1) > 0) {
+                return true;
+            }
         }
         return stream.length() > 0 && stream.lastEntryId(new StreamId()).comparedTo(behind) > 0;
     }
 
     /// {@return whether entries are left for this stream if the command named it before. Each mention advances the group}
     private static boolean leavesSomething(
+            CommandContext ctx,
             @Nullable StreamValue stream,
             Args args,
             StreamRead request,
@@ -249,25 +280,32 @@ public final class StreamReadCommands {
         if (stream == null || !request.behind(number, new StreamId()).isMax()) {
             return true;
         }
+        long each = request.count() == 0 ? Long.MAX_VALUE : request.count();
         long taken = 0;
         for (int i = 0; i < number; i++) {
             if (args.same(request.key(i), request.key(number))
                     && request.behind(i, new StreamId()).isMax()) {
-                if (request.count() == 0) {
-                    return false;
-                }
-                taken += request.count();
+                taken += Math.min(each, Long.MAX_VALUE - 1 - taken);
             }
         }
         if (taken == 0) {
             return true;
         }
-        behind.increment();
-        return taken > 0
-                && stream.cursor()
-                                .forward(stream.address(), behind, new StreamId().setMax())
-                                .countAhead(taken + 1)
-                        > taken;
+        long idle = claimable(ctx, stream, args, request, taken + 1);
+        if (request.claims() && request.minIdleMs() == 0 && (idle > 0 || !request.noAck())) {
+            // What an earlier mention has delivered can be claimed again at once.
+            return true;
+        }
+        return idle + newEntries(stream, behind).countAhead(taken + 1 - idle) > taken;
+    }
+
+    /// {@return the cursor before the entries after an id}
+    private static StreamCursor newEntries(StreamValue stream, StreamId after) {
+        var start = new StreamId().set(after);
+        var end = new StreamId();
+        // No entry comes after the highest id, and none has the lowest.
+        return stream.cursor()
+                .forward(stream.address(), start, start.increment() ? end.setMax() : end);
     }
 
     private static int consumer(
@@ -290,7 +328,7 @@ public final class StreamReadCommands {
                 group, args.address(name), args.bytes(name), ctx.unixMs(), StreamGroups.NEVER);
     }
 
-    /// Replies with entries that the group has not read yet, and advances the group.
+    /// Replies with idle entries if the command claims them, and then with entries that the group has not read yet. Advances the group.
     private static void deliver(
             CommandContext ctx,
             StreamValue stream,
@@ -301,37 +339,60 @@ public final class StreamReadCommands {
             ReplyWriter reply) {
         StreamGroups groups = stream.groups();
         int group = findGroup(stream, args, request);
-        StreamId start = groups.lastId(group, new StreamId());
-        start.increment();
-        StreamCursor cursor =
-                stream.cursor().forward(stream.address(), start, new StreamId().setMax());
         long count = request.count() == 0 ? Long.MAX_VALUE : request.count();
-        long entries = cursor.countAhead(count);
-        reply.array(entries);
-        var id = new StreamId();
+        StreamId id = groups.lastId(group, new StreamId());
+        long claimed = claimable(ctx, stream, args, request, count);
+        StreamCursor cursor = newEntries(stream, id);
+        long entries = claimed == count ? 0 : cursor.countAhead(count - claimed);
+        reply.array(claimed + entries);
+        if (claimed > 0) {
+            IdleEntries idle = idleEntries(ctx, stream, args, request);
+            for (long i = 0; i < claimed; i++) {
+                logDelivery(ctx, stream, args, request, number, idle.takeNext(consumer, reply));
+            }
+            ctx.changed(claimed);
+            cursor = newEntries(stream, id);
+        }
         for (long i = 0; i < entries; i++) {
             cursor.next();
             id.set(cursor.ms(), cursor.seq());
             advance(stream, group, id);
-            Streams.replyEntry(stream, cursor, reply);
+            reply.array(request.claims() ? 4 : 2);
+            Streams.replyIdAndFields(stream, cursor, reply);
+            if (request.claims()) {
+                // Idle time and earlier deliveries.
+                reply.integer(0);
+                reply.integer(0);
+            }
             if (!request.noAck()) {
                 deliver(ctx, groups, group, consumer, id);
-                if (ctx.effects().listening()) {
-                    StreamEffects.delivered(
-                            ctx,
-                            stream,
-                            args.copy(request.key(number)),
-                            args.copy(request.group()),
-                            group,
-                            StreamId.text(id.ms(), id.seq()),
-                            groups.findDelivery(group, id.ms(), id.seq()));
-                }
+                logDelivery(ctx, stream, args, request, number, id);
             }
         }
         if (entries > 0) {
             ctx.changed();
             StreamEffects.groupAdvanced(
                     ctx, stream, args.copy(request.key(number)), args.copy(request.group()), group);
+        }
+    }
+
+    private static void logDelivery(
+            CommandContext ctx,
+            StreamValue stream,
+            Args args,
+            StreamRead request,
+            int number,
+            StreamId id) {
+        if (ctx.effects().listening()) {
+            int group = findGroup(stream, args, request);
+            StreamEffects.delivered(
+                    ctx,
+                    stream,
+                    args.copy(request.key(number)),
+                    args.copy(request.group()),
+                    group,
+                    StreamId.text(id.ms(), id.seq()),
+                    stream.groups().findDelivery(group, id.ms(), id.seq()));
         }
     }
 
@@ -362,8 +423,7 @@ public final class StreamReadCommands {
         if (made == StreamGroups.MISSING) {
             // XGROUP SETID has moved the group back, and the entry is pending already.
             int delivery = groups.findDelivery(group, id.ms(), id.seq());
-            groups.assign(delivery, id.ms(), id.seq(), consumer);
-            groups.delivered(delivery, unixMs, 1);
+            groups.deliverAgain(group, delivery, consumer, id, unixMs, 1);
         }
         groups.activeMs(consumer, unixMs);
     }
@@ -374,6 +434,7 @@ public final class StreamReadCommands {
     private static List<byte[]> history(
             CommandContext ctx,
             StreamValue stream,
+            int group,
             int consumer,
             StreamId start,
             long count,
@@ -388,13 +449,20 @@ public final class StreamReadCommands {
         }
         reply.array(entries);
         List<byte[]> ids = new ArrayList<>();
+        var id = new StreamId();
         StreamCursor cursor = stream.cursor();
         long at = groups.seekConsumer(consumer, start.ms(), start.seq());
         for (long i = 0; i < entries; i++) {
             if (stream.find(cursor, groups.ms(at), groups.seq(at))) {
                 Streams.replyEntry(stream, cursor, reply);
                 int delivery = groups.delivery(at);
-                groups.delivered(delivery, ctx.unixMs(), groups.deliveries(delivery) + 1);
+                groups.deliverAgain(
+                        group,
+                        delivery,
+                        consumer,
+                        id.set(groups.ms(at), groups.seq(at)),
+                        ctx.unixMs(),
+                        groups.oneMoreDelivery(delivery));
                 if (ctx.effects().listening()) {
                     ids.add(StreamId.text(groups.ms(at), groups.seq(at)));
                 }

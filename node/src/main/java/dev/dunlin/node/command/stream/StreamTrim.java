@@ -28,6 +28,8 @@ final class StreamTrim {
     private static final long LIMIT_NODES = 100;
     private static final long STEP = 1000;
     private static final byte[] EXACTLY = "=".getBytes(US_ASCII);
+    private static final byte[] XTRIM = "XTRIM".getBytes(US_ASCII);
+    private static final byte[] MAXLEN = "MAXLEN".getBytes(US_ASCII);
 
     private enum Strategy {
         NONE,
@@ -49,6 +51,7 @@ final class StreamTrim {
     private int position;
 
     private boolean createsStream = true;
+    private final IdempotentAdd idempotent = new IdempotentAdd();
     private final StreamId id = new StreamId();
     private boolean idGiven;
     private boolean sequenceGiven = true;
@@ -73,6 +76,7 @@ final class StreamTrim {
         rule = References.KEEP;
         deletions = null;
         createsStream = true;
+        idempotent.reset();
         idGiven = false;
         sequenceGiven = true;
         boolean limitGiven = false;
@@ -99,7 +103,13 @@ final class StreamTrim {
             } else if (add && args.is(i, "nomkstream")) {
                 createsStream = false;
             } else if (add) {
+                int words = idempotent.parse(args, i);
+                if (words > 0) {
+                    i += words;
+                    continue;
+                }
                 sequenceGiven = StreamIds.parseNew(args, i, id);
+                idempotent.checkExplicitId(ctx);
                 idGiven = true;
                 break;
             } else {
@@ -164,6 +174,10 @@ final class StreamTrim {
         return createsStream;
     }
 
+    IdempotentAdd idempotent() {
+        return idempotent;
+    }
+
     int idPosition() {
         return idPosition;
     }
@@ -222,7 +236,7 @@ final class StreamTrim {
     }
 
     private long deleteOneByOne(CommandContext ctx, StreamValue stream) {
-        var all = new StreamDeletions(ctx, stream, rule);
+        var all = new StreamDeletions(ctx, stream, rule).trimming();
         var next = new StreamId();
         long seen = 0;
         boolean more = true;
@@ -259,14 +273,9 @@ final class StreamTrim {
         return strategy == Strategy.LENGTH ? stream.length() - lengthMax : Long.MAX_VALUE;
     }
 
-    /// Logs the entry that XADD has added, and what was deleted one by one.
-    ///
-    /// @param added null for XTRIM
-    void log(CommandContext ctx, Args args, @Nullable StreamId added) {
-        if (!ctx.effects().listening()) {
-            return;
-        }
-        if (added != null) {
+    /// Logs the entry that XADD has added, without the options.
+    void logEntry(CommandContext ctx, Args args, StreamId added) {
+        if (ctx.effects().listening()) {
             byte[][] command = new byte[args.count() - idPosition + 2][];
             command[0] = args.copy(0);
             command[1] = args.copy(1);
@@ -276,8 +285,19 @@ final class StreamTrim {
             }
             ctx.effects().instead(command);
         }
+    }
+
+    /// Logs what [#apply] has removed, as commands of their own.
+    void logTrimmed(CommandContext ctx, Args args, StreamValue stream, long trimmed) {
         if (deletions != null) {
             deletions.log(args.copy(1));
+        } else if (trimmed > 0 && ctx.effects().listening()) {
+            ctx.effects()
+                    .instead(
+                            XTRIM,
+                            args.copy(1),
+                            MAXLEN,
+                            Long.toString(stream.length()).getBytes(US_ASCII));
         }
     }
 

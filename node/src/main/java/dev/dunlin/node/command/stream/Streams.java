@@ -11,6 +11,7 @@ import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.Values;
 import dev.dunlin.node.value.stream.StreamCursor;
+import dev.dunlin.node.value.stream.StreamGroups;
 import dev.dunlin.node.value.stream.StreamId;
 import dev.dunlin.node.value.stream.StreamIdText;
 import dev.dunlin.node.value.stream.StreamValue;
@@ -32,6 +33,12 @@ final class Streams {
                             + NAME_BYTES_MAX
                             + " bytes; shorten it, or raise DUNLIN_HEAP");
 
+    private static final RespError ID_TOO_LONG =
+            RespError.of(
+                    "ERR a producer ID or idempotent ID is longer than "
+                            + NAME_BYTES_MAX
+                            + " bytes; shorten it, or raise DUNLIN_HEAP");
+
     private Streams() {}
 
     /// Refuses a name for a group or consumer with which the stream could not be loaded again.
@@ -39,6 +46,12 @@ final class Streams {
         if (args.bytes(argument) > NAME_BYTES_MAX && !ctx.client().fromPrimary()) {
             throw new CommandException(NAME_TOO_LONG);
         }
+    }
+
+    /// Refuses a producer or an idempotent id with which the stream could not be loaded again.
+    static void requireLoadableId(CommandContext ctx, Args args, int argument) {
+        CommandException.check(
+                args.bytes(argument) <= NAME_BYTES_MAX || ctx.client().fromPrimary(), ID_TOO_LONG);
     }
 
     /// {@return the stream under a key, or null if there is no such key. It is open for changes too, because reading
@@ -68,9 +81,24 @@ final class Streams {
         replyId(stream, id.ms(), id.seq(), reply);
     }
 
+    /// Writes the name of a delivery's consumer, which is empty for a released entry.
+    static void replyConsumer(StreamGroups groups, int delivery, ReplyWriter reply) {
+        int consumer = groups.consumer(delivery);
+        if (consumer == StreamGroups.MISSING) {
+            reply.bulk("");
+        } else {
+            reply.bulk(groups.nameAddress(consumer), groups.nameBytes(consumer));
+        }
+    }
+
     /// Writes the cursor's current entry.
     static void replyEntry(StreamValue stream, StreamCursor cursor, ReplyWriter reply) {
         reply.array(2);
+        replyIdAndFields(stream, cursor, reply);
+    }
+
+    /// Writes the first two elements of an entry.
+    static void replyIdAndFields(StreamValue stream, StreamCursor cursor, ReplyWriter reply) {
         replyId(stream, cursor.ms(), cursor.seq(), reply);
         long fields = cursor.fieldCount();
         reply.array(2 * fields);

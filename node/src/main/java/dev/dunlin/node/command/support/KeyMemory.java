@@ -3,6 +3,7 @@ package dev.dunlin.node.command.support;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.keyspace.ArrayLayout;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.TimedHash;
 import dev.dunlin.node.keyspace.ValueKind;
@@ -42,6 +43,11 @@ public final class KeyMemory {
                                                     Memory.getInt(
                                                             Entry.value(entry) + Integer.BYTES));
                     case ValueKind.LIST_QUICKLIST -> chainBytes(ctx, entry, samples);
+                    case ValueKind.ARRAY ->
+                            chainBytes(ctx, entry, samples)
+                                    + ctx.keyspace()
+                                            .idTrees()
+                                            .treeBytes(ArrayLayout.index(Entry.value(entry)));
                     case ValueKind.STREAM -> ctx.values().streams().open(ref).memoryBytes();
                     default -> 0;
                 };

@@ -87,6 +87,7 @@ public final class KeyWait {
         for (int key = firstKey; key < endKey; key++) {
             keys.add(args.copy(key));
         }
-        ctx.block(args, new KeyWaiters.Wish(keys, kinds, false, timeoutMs, ReplyWriter::nilArray));
+        ctx.block(
+                args, new KeyWaiters.Wish(keys, kinds, false, timeoutMs, ReplyWriter::nilArray, 0));
     }
 }

@@ -3,6 +3,7 @@ package dev.dunlin.node.persistence.snapshot;
 
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.rdb.ArrayElements;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.RdbType;
@@ -10,6 +11,7 @@ import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.formats.rdb.SketchRecord;
 import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.node.keyspace.AccessStamp;
+import dev.dunlin.node.keyspace.ArrayLayout;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.TimedHash;
 import dev.dunlin.node.keyspace.ValueKind;
@@ -18,6 +20,7 @@ import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.offheap.NodeChain;
 import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.value.array.ArrayNode;
 import dev.dunlin.node.value.collection.HashValue;
 import dev.dunlin.node.value.collection.ListValue;
 import dev.dunlin.node.value.encoding.Pack;
@@ -64,8 +67,7 @@ public final class EntryWriter {
 
     /// {@return whether the entry's value is a chain; the value is then the chain's header}
     static boolean isChain(long entry) {
-        int kind = Entry.kind(entry);
-        return kind == ValueKind.LIST_QUICKLIST || kind == ValueKind.STREAM;
+        return ValueKind.hasChain(Entry.kind(entry));
     }
 
     /// {@return whether there is more to write after the nodes of an entry whose value is a chain}
@@ -93,6 +95,7 @@ public final class EntryWriter {
         long entry = keyspace.allocator().address(ref);
         key(values, out, entry);
         value(values, out, entry);
+        afterEntry(values, out, entry);
     }
 
     /// Writes type and value of an entry, with which a DUMP payload begins.
@@ -110,14 +113,20 @@ public final class EntryWriter {
     }
 
     /// Same as [#head], for a DUMP payload.
-    void valueHead(RdbEncoder values, ByteBuf out, long entry) {
-        out.writeByte(typeOf(entry).code());
+    void valueHead(RdbEncoder values, ByteBuf out, long entry, RdbType type) {
+        out.writeByte(type.code());
         countAndForm(values, out, entry);
     }
 
     private void countAndForm(RdbEncoder values, ByteBuf out, long entry) {
         if (Entry.kind(entry) == ValueKind.VECTOR_SET) {
             VectorSetRecord.head(values, out, Entry.value(entry), parts(entry));
+            return;
+        }
+        if (Entry.kind(entry) == ValueKind.ARRAY) {
+            long array = Entry.value(entry);
+            ArrayElements.writeHead(
+                    values, out, ArrayLayout.count(array), ArrayLayout.nextInsertion(array));
             return;
         }
         firstTime(out, entry);
@@ -141,7 +150,7 @@ public final class EntryWriter {
     }
 
     private void firstTime(ByteBuf out, long entry) {
-        if (format == DataFormat.REDIS && writesTimes(entry)) {
+        if (format != DataFormat.VALKEY && writesTimes(entry)) {
             out.writeLongLE(TimedHash.dueMs(entry));
         }
     }
@@ -183,7 +192,7 @@ public final class EntryWriter {
     /// Writes when a field expires, where Redis has it: before the field, relative to the earliest
     /// expiry time of the hash.
     private void timeBefore(RdbEncoder values, ByteBuf out, long firstMs, long timeMs) {
-        if (format == DataFormat.REDIS && firstMs != TimedHash.NEVER) {
+        if (format != DataFormat.VALKEY && firstMs != TimedHash.NEVER) {
             values.length(out, timeMs == HashValue.NO_TIME ? 0 : timeMs - firstMs + 1);
         }
     }
@@ -216,13 +225,35 @@ public final class EntryWriter {
                             chains.content(node),
                             chains.bytes(node));
             case ValueKind.STREAM -> streams.node(values, out, node);
+            case ValueKind.ARRAY ->
+                    arrayNode(values, out, chains.content(node), chains.bytes(node));
             default -> throw Invariant.broken("kind " + kind);
         }
     }
 
     /// Writes what comes after the nodes, if there is something ([#hasTail]).
-    void tail(RdbEncoder values, ByteBuf out, long entry) {
-        streams.tail(values, out, Entry.value(entry));
+    ///
+    /// @param type that was written before the value; idempotent ids may have expired since
+    void tail(RdbEncoder values, ByteBuf out, long entry, RdbType type) {
+        streams.tail(values, out, Entry.value(entry), type);
+    }
+
+    /// Writes the records that follow an entry in a file, if there are any.
+    void afterEntry(RdbEncoder values, ByteBuf out, long entry) {
+        if (hasTail(entry) && typeOf(entry) == RdbType.STREAM_2) {
+            streams.activeTimes(values, out, Entry.value(entry));
+        }
+    }
+
+    private static void arrayNode(RdbEncoder values, ByteBuf out, long content, int bytes) {
+        for (int i = 0; i < ArrayNode.count(content); i++) {
+            ArrayElements.write(
+                    values,
+                    out,
+                    ArrayNode.index(content, i),
+                    ArrayNode.value(content, i),
+                    ArrayNode.valueBytes(content, bytes, i));
+        }
     }
 
     private static void listNode(
@@ -231,7 +262,7 @@ public final class EntryWriter {
         values.string(out, content, bytes);
     }
 
-    private RdbType typeOf(long entry) {
+    RdbType typeOf(long entry) {
         return switch (Entry.kind(entry)) {
             case ValueKind.STRING, ValueKind.STRING_RAW -> RdbType.STRING;
             case ValueKind.HASH_LISTPACK -> RdbType.HASH_LISTPACK;
@@ -239,16 +270,20 @@ public final class EntryWriter {
             case ValueKind.HASH_LISTPACK_TIMED, ValueKind.HASH_TABLE_TIMED ->
                     !writesTimes(entry)
                             ? RdbType.HASH
-                            : format == DataFormat.REDIS
+                            : format != DataFormat.VALKEY
                                     ? RdbType.HASH_METADATA
                                     : RdbType.HASH_TIMED_VALKEY;
             case ValueKind.SET_INTSET -> RdbType.SET_INTSET;
             // Version 11 of the format has a type for listpacks, but Redis
             // 7.0 cannot read that version.
             case ValueKind.SET_LISTPACK, ValueKind.SET_TABLE -> RdbType.SET;
-            case ValueKind.STREAM -> RdbType.STREAM_2;
+            case ValueKind.STREAM ->
+                    format == DataFormat.REDIS_8_8
+                            ? RdbType.STREAM_5
+                            : streams.oldestType(Entry.value(entry));
             case ValueKind.LIST_LISTPACK, ValueKind.LIST_QUICKLIST -> RdbType.LIST_QUICKLIST_2;
             case ValueKind.ZSET_LISTPACK -> RdbType.SORTED_SET_LISTPACK;
+            case ValueKind.ARRAY -> RdbType.ARRAY;
             case ValueKind.ZSET_TREE -> RdbType.SORTED_SET_2;
             case ValueKind.SKETCH, ValueKind.VECTOR_SET -> RdbType.MODULE;
             default -> throw Invariant.broken("kind " + Entry.kind(entry));
@@ -287,14 +322,14 @@ public final class EntryWriter {
             return;
         }
         if (isChain(entry)) {
-            values.length(out, parts(entry));
+            countAndForm(values, out, entry);
             for (int node = NodeChain.first(Entry.value(entry));
                     node != Allocator.NULL;
                     node = keyspace.chains().next(node)) {
                 node(values, out, kind, node);
             }
             if (hasTail(entry)) {
-                tail(values, out, entry);
+                tail(values, out, entry, typeOf(entry));
             }
             return;
         }

@@ -22,6 +22,7 @@ import dev.dunlin.node.offheap.NativeCopy;
 import dev.dunlin.node.replication.ReplicationId;
 import dev.dunlin.node.replication.SnapshotCut;
 import dev.dunlin.node.value.Values;
+import dev.dunlin.node.value.array.ArrayValue;
 import dev.dunlin.node.value.collection.HashValue;
 import dev.dunlin.node.value.collection.OpenValue;
 import dev.dunlin.node.value.collection.SetValue;
@@ -65,6 +66,10 @@ public final class KeyspaceLoader {
     private final Duplicates duplicates;
     private final StringRunLoader strings;
     private boolean duplicate;
+
+    /// The key of the last step, if that has added a part of a stream.
+    private LoadStep.@Nullable Key lastStream;
+
     private @Nullable ReplicationId historyId;
     private long historyOffset = -1;
     private int streamDatabase;
@@ -126,9 +131,11 @@ public final class KeyspaceLoader {
             LoadStep.Key key = step.keyOrNull();
             if (key != null && isExpired(key.expireAtMs())) {
                 keysExpired += step.isFirst() ? 1 : 0;
+                lastStream = null;
                 continue;
             }
             String problem = apply(step);
+            lastStream = step instanceof LoadStep.PutStream ? key : null;
             if (duplicate) {
                 return "a duplicate key, or a duplicate element in a key";
             }
@@ -207,6 +214,15 @@ public final class KeyspaceLoader {
             case "repl-id" -> historyId = ReplicationId.parse(value).orElse(null);
             case "repl-offset" -> historyOffset = number(value);
             case MigratingSlots.NAME -> keyspace.moving().read(value);
+            case ActiveTimes.NAME -> {
+                if (lastStream != null) {
+                    put(
+                            lastStream,
+                            false,
+                            values.streams(),
+                            stream -> ActiveTimes.read(value, stream.groups()));
+                }
+            }
             case "used-mem" -> usedMemoryThen = Math.max(0, number(value));
             default -> {}
         }
@@ -297,6 +313,7 @@ public final class KeyspaceLoader {
                     put(key, first, values.lists(), list -> list.pushAll(elements));
             case SORTED_SET, SORTED_SET_2, SORTED_SET_ZIPLIST, SORTED_SET_LISTPACK ->
                     put(key, first, values.sortedSets(), set -> addScored(set, elements));
+            case ARRAY -> put(key, first, values.arrays(), array -> addIndexed(array, elements));
             case MODULE ->
                     put(
                             key,
@@ -332,6 +349,13 @@ public final class KeyspaceLoader {
     private void addMembers(SetValue set, List<Blob> elements) {
         for (Blob member : elements) {
             duplicate |= !set.add(member);
+        }
+    }
+
+    private void addIndexed(ArrayValue array, List<Blob> elements) {
+        array.nextInsertion(elements.getFirst().view().getLong(Long.BYTES));
+        for (int i = 0; i < elements.size(); i += 2) {
+            duplicate |= !array.set(elements.get(i).view().getLong(), elements.get(i + 1));
         }
     }
 

@@ -105,7 +105,7 @@ public final class KeyspaceSnapshot implements SnapshotSource, SnapshotHook {
         this.chains = keyspace.chains();
         this.file =
                 new SnapshotFile(
-                        new EntryWriter(keyspace, form.format()),
+                        new EntryWriter(keyspace, form.formatFor(keyspace)),
                         form.compress(),
                         form.trailer(),
                         heldBytesMax);

@@ -47,6 +47,7 @@ public final class SlicedDump {
     private final EntryWriter writer;
     private final ByteBuf out;
     private final int kind;
+    private final RdbType type;
     private final int size;
     private final long form;
     private final boolean hasTrailer;
@@ -66,6 +67,7 @@ public final class SlicedDump {
         this.encoder = encoder;
         this.writer = new EntryWriter(keyspace, format);
         this.kind = Entry.kind(entry);
+        this.type = writer.typeOf(entry);
         this.size = size(entry);
         this.form = writer.elementForm(entry);
         this.hasTrailer = format == DataFormat.COMMON && kind == ValueKind.HASH_TABLE_TIMED;
@@ -162,7 +164,7 @@ public final class SlicedDump {
             writer.writeValue(encoder, out, ref);
             return Phase.CHECKSUM;
         }
-        writer.valueHead(encoder, out, entry);
+        writer.valueHead(encoder, out, entry, type);
         return EntryWriter.isChain(entry) ? Phase.NODES : Phase.ELEMENTS;
     }
 
@@ -225,7 +227,7 @@ public final class SlicedDump {
             return Phase.NODES;
         }
         if (EntryWriter.hasTail(entry)) {
-            writer.tail(encoder, out, entry);
+            writer.tail(encoder, out, entry, type);
         }
         return Phase.CHECKSUM;
     }

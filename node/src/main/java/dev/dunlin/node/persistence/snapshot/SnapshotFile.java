@@ -45,7 +45,9 @@ final class SnapshotFile implements AutoCloseable {
     void header(SnapshotForm form, long unixMs, Keyspace keyspace) {
         MigratingSlots moving = keyspace.moving();
         SnapshotCut cut = form.cut();
-        if (form.format() == DataFormat.VALKEY) {
+        if (form.formatFor(keyspace) == DataFormat.REDIS_8_8) {
+            writer.headerOfRedis88();
+        } else if (form.format() == DataFormat.VALKEY) {
             writer.headerOfValkey();
         } else if (form.format() == DataFormat.REDIS && keyspace.hasFieldTtls()) {
             writer.headerWithFieldTtls();
@@ -158,7 +160,8 @@ final class SnapshotFile implements AutoCloseable {
         heldBytes += counted(head.readableBytes());
         if (value instanceof LargeChain chain && EntryWriter.hasTail(entry)) {
             ByteBuf tail = chain.tail.out();
-            entries.tail(values, tail, entry);
+            entries.tail(values, tail, entry, entries.typeOf(entry));
+            entries.afterEntry(values, tail, entry);
             heldBytes += counted(tail.readableBytes());
         }
     }

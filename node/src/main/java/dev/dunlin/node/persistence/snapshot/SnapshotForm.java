@@ -2,6 +2,7 @@
 package dev.dunlin.node.persistence.snapshot;
 
 import dev.dunlin.formats.rdb.RdbWriter;
+import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.SnapshotCut;
 import java.util.List;
@@ -37,5 +38,10 @@ public record SnapshotForm(
             List<byte[]> functions) {
         return new SnapshotForm(
                 cut, compress, format, false, RdbWriter.Trailer.LEFT_TO_CONSUMER, functions);
+    }
+
+    /// {@return the format of a file with this data} It is that of Redis 8.8 if no other can hold all of it.
+    DataFormat formatFor(Keyspace keyspace) {
+        return keyspace.redis88Data().exists() ? DataFormat.REDIS_8_8 : format;
     }
 }

@@ -31,6 +31,7 @@ public final class EncodingName {
             case ValueKind.ZSET_LISTPACK -> "listpack";
             case ValueKind.ZSET_TREE -> "skiplist";
             case ValueKind.STREAM -> "stream";
+            case ValueKind.ARRAY -> "sliced-array";
             default -> throw new IllegalArgumentException("kind " + Entry.kind(entry));
         };
     }

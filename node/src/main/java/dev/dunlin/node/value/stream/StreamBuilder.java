@@ -93,6 +93,41 @@ public final class StreamBuilder {
                     groups.assign(delivery, ids[i], ids[i + 1], consumer);
                 }
             }
+            case StreamPart.Released(byte[] ofGroup, long[] ids) -> {
+                int group = find(groups, ofGroup);
+                for (int i = 0; i < ids.length; i += 2) {
+                    int delivery = groups.findDelivery(group, ids[i], ids[i + 1]);
+                    groups.release(
+                            group,
+                            delivery,
+                            id.set(ids[i], ids[i + 1]),
+                            groups.deliveries(delivery));
+                }
+            }
+            // Every stream of Redis 8.8 has limits and counts. Those that say nothing need no
+            // state.
+            case StreamPart.IdempotencyLimits limits -> {
+                if (!limits.equals(stream.idempotency().limits())) {
+                    stream.idempotency().limits(limits);
+                }
+            }
+            case StreamPart.IdempotencyCounts counts -> {
+                if (!counts.equals(stream.idempotency().counts())) {
+                    stream.idempotency().counts(counts);
+                }
+            }
+            case StreamPart.IdempotentId(byte[] producer, byte[] used, long ms, long seq) -> {
+                try (var name = new NativeCopy(allocator, producer);
+                        var copy = new NativeCopy(allocator, used)) {
+                    stream.idempotency()
+                            .add(
+                                    name.address(),
+                                    producer.length,
+                                    copy.address(),
+                                    used.length,
+                                    id.set(ms, seq));
+                }
+            }
         }
     }
 

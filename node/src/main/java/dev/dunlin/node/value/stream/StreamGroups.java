@@ -36,10 +36,14 @@ public final class StreamGroups {
 
     private static final int[] NOTHING = {};
 
+    /// In place of the consumer of a delivery that XNACK has released. No consumer fits into the last 8 bytes of the region.
+    private static final int RELEASED = -1;
+
     private final Keyspace keyspace;
     private final Allocator allocator;
     private final HashIndex tables;
     private final IdTree trees;
+    private final IdleOrder idleOrder;
 
     /// The stream whose groups these are; null for an object that only reads.
     private final @Nullable StreamValue owner;
@@ -57,6 +61,7 @@ public final class StreamGroups {
         this.allocator = keyspace.allocator();
         this.tables = keyspace.index();
         this.trees = keyspace.idTrees();
+        this.idleOrder = new IdleOrder(keyspace, this);
         this.owner = owner;
     }
 
@@ -116,6 +121,8 @@ public final class StreamGroups {
         Memory.putLong(value + StreamLayout.ENTRIES_READ, entriesRead);
         Memory.putInt(value + StreamLayout.GROUP_PENDING, trees.create());
         Memory.putInt(value + StreamLayout.CONSUMERS, tables.create());
+        Memory.putInt(value + StreamLayout.IDLE_ORDER, Allocator.NULL);
+        Memory.putInt(value + StreamLayout.LAST_TURN, 0);
         tables.insert(table, group, tables.hash(nameAddress(group), bytes));
         return group;
     }
@@ -135,6 +142,7 @@ public final class StreamGroups {
                 StreamLayout.groups(stream()),
                 group,
                 tables.hash(nameAddress(group), nameBytes(group)));
+        countReleased(-idleOrder.released(group));
         keyspace.disposeGroup(group);
     }
 
@@ -281,6 +289,7 @@ public final class StreamGroups {
         int ofGroup = pendingOfGroup(group);
         for (long at = trees.first(pending); at != NONE; at = trees.next(at)) {
             trees.remove(ofGroup, trees.high(at), trees.low(at));
+            idleOrder.remove(group, trees.payload(at));
         }
         while (!trees.drain(pending, Integer.MAX_VALUE, allocator::free)) {
             // Each delivery is freed when it leaves the tree.
@@ -378,10 +387,22 @@ public final class StreamGroups {
         return position == NONE ? MISSING : trees.payload(position);
     }
 
-    /// {@return whether the entry was last delivered at least `minIdleMs` ago} A minimum of 0 accepts every entry, even one whose
+    /// {@return whether the entry is released, or was last delivered at least `minIdleMs` ago} A minimum of 0 accepts every entry, even one whose
     /// delivery time is in the future.
     public boolean isIdle(int delivery, long minIdleMs, long unixMs) {
-        return minIdleMs == 0 || unixMs - deliveredMs(delivery) >= minIdleMs;
+        return minIdleMs == 0
+                || isReleased(delivery)
+                || unixMs - deliveredMs(delivery) >= minIdleMs;
+    }
+
+    /// {@return whether XNACK has taken the entry from its consumer} Its delivery time is 0 then.
+    public boolean isReleased(int delivery) {
+        return Memory.getInt(allocator.address(delivery) + StreamLayout.DELIVERY_CONSUMER)
+                == RELEASED;
+    }
+
+    public IdleOrder idleOrder() {
+        return idleOrder;
     }
 
     /// {@return when the entry was last delivered, Unix time in milliseconds}
@@ -394,21 +415,21 @@ public final class StreamGroups {
         return Memory.getLong(allocator.address(delivery) + StreamLayout.DELIVERY_COUNT);
     }
 
-    /// {@return the consumer that the entry was delivered to, or [#MISSING] while a file is being read}
-    public int consumer(int delivery) {
-        return Memory.getInt(allocator.address(delivery) + StreamLayout.DELIVERY_CONSUMER);
+    /// {@return the delivery count after one more delivery} The highest count stays: it is the mark of XNACK FATAL.
+    public long oneMoreDelivery(int delivery) {
+        return Math.min(deliveries(delivery), Long.MAX_VALUE - 1) + 1;
     }
 
-    /// Records that an entry was delivered.
-    public void delivered(int delivery, long atMs, long count) {
-        beforeChange();
-        Memory.putLong(allocator.address(delivery) + StreamLayout.DELIVERY_TIME, atMs);
-        Memory.putLong(allocator.address(delivery) + StreamLayout.DELIVERY_COUNT, count);
+    /// {@return the consumer that the entry was delivered to, or [#MISSING] if it is released or while a file is being read}
+    public int consumer(int delivery) {
+        return isReleased(delivery)
+                ? MISSING
+                : Memory.getInt(allocator.address(delivery) + StreamLayout.DELIVERY_CONSUMER);
     }
 
     /// Adds a pending delivery, unless the entry already has one in this group.
     ///
-    /// @param consumer or [#MISSING], to be set later with [#assign]
+    /// @param consumer or [#MISSING], to be set later
     /// @return the delivery, or [#MISSING] when the entry already had one
     public int deliver(int group, int consumer, long ms, long seq, long atMs, long count) {
         beforeChange();
@@ -417,35 +438,71 @@ public final class StreamGroups {
             allocator.free(delivery);
             return MISSING;
         }
-        Memory.putInt(allocator.address(delivery) + StreamLayout.DELIVERY_CONSUMER, Allocator.NULL);
-        delivered(delivery, atMs, count);
-        if (consumer != MISSING) {
-            assign(delivery, ms, seq, consumer);
-        }
+        Memory.putInt(allocator.address(delivery) + StreamLayout.DELIVERY_CONSUMER, MISSING);
+        assign(delivery, ms, seq, consumer);
+        stamp(group, delivery, atMs, count);
+        idleOrder.add(group, delivery, ms, seq);
         return delivery;
     }
 
-    /// Assigns a delivery to this consumer.
-    public void assign(int delivery, long ms, long seq, int consumer) {
+    /// Records that a pending entry was delivered again, to the same consumer or to another.
+    public void deliverAgain(
+            int group, int delivery, int consumer, StreamId id, long atMs, long count) {
         beforeChange();
-        int before = consumer(delivery);
+        idleOrder.remove(group, delivery);
+        assign(delivery, id.ms(), id.seq(), consumer);
+        stamp(group, delivery, atMs, count);
+        idleOrder.add(group, delivery, id.ms(), id.seq());
+    }
+
+    /// Takes a pending entry from its consumer, and makes it the last of the released ones.
+    public void release(int group, int delivery, StreamId id, long count) {
+        idleOrder.require(group);
+        deliverAgain(group, delivery, RELEASED, id, 0, count);
+    }
+
+    private void stamp(int group, int delivery, long atMs, long count) {
+        long address = allocator.address(delivery);
+        long lastTurn = value(group) + StreamLayout.LAST_TURN;
+        Memory.putInt(lastTurn, Memory.getInt(lastTurn) + 1);
+        Memory.putLong(address + StreamLayout.DELIVERY_TIME, atMs);
+        Memory.putLong(address + StreamLayout.DELIVERY_COUNT, count);
+        Memory.putInt(address + StreamLayout.DELIVERY_TURN, Memory.getInt(lastTurn));
+    }
+
+    /// Sets the consumer of a delivery that is not in an [IdleOrder].
+    ///
+    /// @param consumer or [#MISSING] or [#RELEASED]
+    void assign(int delivery, long ms, long seq, int consumer) {
+        long pointer = allocator.address(delivery) + StreamLayout.DELIVERY_CONSUMER;
+        int before = Memory.getInt(pointer);
         if (before == consumer) {
             return;
         }
-        if (before != MISSING) {
+        if (before == RELEASED) {
+            countReleased(-1);
+        } else if (before != MISSING) {
             trees.remove(pendingOf(before), ms, seq);
         }
-        trees.insert(pendingOf(consumer), ms, seq, delivery);
-        Memory.putInt(allocator.address(delivery) + StreamLayout.DELIVERY_CONSUMER, consumer);
+        if (consumer == RELEASED) {
+            countReleased(1);
+        } else if (consumer != MISSING) {
+            trees.insert(pendingOf(consumer), ms, seq, delivery);
+        }
+        Memory.putInt(pointer, consumer);
+    }
+
+    private void countReleased(int change) {
+        Memory.putInt(stream() + StreamLayout.RELEASED, StreamLayout.released(stream()) + change);
+        keyspace.redis88Data().add(change);
     }
 
     /// Removes a pending delivery.
     public void acknowledge(int group, int delivery, long ms, long seq) {
         beforeChange();
+        idleOrder.remove(group, delivery);
         trees.remove(pendingOfGroup(group), ms, seq);
-        if (consumer(delivery) != MISSING) {
-            trees.remove(pendingOf(consumer(delivery)), ms, seq);
-        }
+        assign(delivery, ms, seq, MISSING);
         allocator.free(delivery);
     }
 
@@ -474,13 +531,26 @@ public final class StreamGroups {
             for (long at = trees.first(pendingOfGroup(group)); at != NONE; at = trees.next(at)) {
                 int delivery = trees.payload(at);
                 int consumer = consumer(delivery);
-                deliver(
-                        copied,
-                        findConsumer(copied, nameAddress(consumer), nameBytes(consumer)),
-                        trees.high(at),
-                        trees.low(at),
-                        deliveredMs(delivery),
-                        deliveries(delivery));
+                int made =
+                        deliver(
+                                copied,
+                                isReleased(delivery)
+                                        ? RELEASED
+                                        : findConsumer(
+                                                copied, nameAddress(consumer), nameBytes(consumer)),
+                                trees.high(at),
+                                trees.low(at),
+                                deliveredMs(delivery),
+                                deliveries(delivery));
+                Memory.putInt(
+                        allocator.address(made) + StreamLayout.DELIVERY_TURN,
+                        Memory.getInt(allocator.address(delivery) + StreamLayout.DELIVERY_TURN));
+            }
+            Memory.putInt(
+                    value(copied) + StreamLayout.LAST_TURN,
+                    Memory.getInt(value(group) + StreamLayout.LAST_TURN));
+            if (idleOrder.released(group) > 0) {
+                idleOrder.require(copied);
             }
         }
     }
@@ -496,7 +566,8 @@ public final class StreamGroups {
                 table,
                 group -> {
                     bytes[0] += allocator.capacity(group) + tables.tableBytes(consumers(group));
-                    bytes[0] += trees.treeBytes(pendingOfGroup(group));
+                    bytes[0] +=
+                            trees.treeBytes(pendingOfGroup(group)) + idleOrder.memoryBytes(group);
                     bytes[0] +=
                             groupPending(group)
                                     * allocator.capacityFor(StreamLayout.DELIVERY_BYTES);

@@ -24,6 +24,7 @@ public final class StreamValue extends OpenValue<StreamValue> {
     private final IdTree trees;
     private final StreamNodes nodes;
     private final StreamGroups groups;
+    private final StreamIdempotency idempotency;
     private final StreamCursor cursor;
     private final StreamIdText idText;
 
@@ -43,6 +44,7 @@ public final class StreamValue extends OpenValue<StreamValue> {
         this.trees = keyspace.idTrees();
         this.nodes = new StreamNodes(keyspace);
         this.groups = new StreamGroups(keyspace, this);
+        this.idempotency = new StreamIdempotency(keyspace.idempotentIds(), this);
         this.cursor = new StreamCursor(keyspace);
         this.idText = new StreamIdText(keyspace);
         this.ownCursor = new StreamCursor(keyspace);
@@ -98,6 +100,11 @@ public final class StreamValue extends OpenValue<StreamValue> {
     /// {@return its consumer groups}
     public StreamGroups groups() {
         return groups;
+    }
+
+    /// {@return what it remembers for XADD IDMP}
+    public StreamIdempotency idempotency() {
+        return idempotency;
     }
 
     /// {@return the cursor that shows its entries; there is one for all callers}
@@ -392,7 +399,8 @@ public final class StreamValue extends OpenValue<StreamValue> {
         Memory.copy(
                 from + StreamLayout.LENGTH,
                 to + StreamLayout.LENGTH,
-                StreamLayout.STREAM_BYTES - StreamLayout.LENGTH);
+                StreamLayout.IDEMPOTENCY - StreamLayout.LENGTH);
+        Memory.putInt(to + StreamLayout.IDEMPOTENCY, idempotency.copyOf(from));
         for (int node = NodeChain.first(from); node != Allocator.NULL; node = chains.next(node)) {
             nodes.appendCopy(to, node);
         }
@@ -404,7 +412,8 @@ public final class StreamValue extends OpenValue<StreamValue> {
     public long memoryBytes() {
         return nodes.memoryBytes(address())
                 + trees.treeBytes(StreamLayout.index(address()))
-                + groups.memoryBytes();
+                + groups.memoryBytes()
+                + idempotency.memoryBytes();
     }
 
     private static void add(long address, long change) {

@@ -24,12 +24,19 @@ public final class Glob {
 
     private final byte[] pattern;
     private final boolean matchesAll;
+    private final boolean ignoreCase;
 
     /// Whether the part after a star matches nowhere in the rest of the text. Then earlier stars need not try any further.
     private boolean hopeless;
 
     public Glob(byte[] pattern) {
+        this(pattern, false);
+    }
+
+    /// @param ignoreCase of ASCII letters
+    public Glob(byte[] pattern, boolean ignoreCase) {
         this.pattern = pattern;
+        this.ignoreCase = ignoreCase;
         this.matchesAll = pattern.length == 1 && pattern[0] == '*';
     }
 
@@ -86,7 +93,7 @@ public final class Glob {
                     if (pattern[p] == '\\' && p + 1 < pattern.length) {
                         p++;
                     }
-                    if (pattern[p] != Memory.getByte(at)) {
+                    if (fold(pattern[p]) != fold(Memory.getByte(at))) {
                         return false;
                     }
                     at++;
@@ -144,15 +151,24 @@ public final class Glob {
             } else if (pattern[p] == ']') {
                 break;
             } else if (p + 2 < pattern.length && pattern[p + 1] == '-') {
-                int low = Math.min(pattern[p], pattern[p + 2]);
-                int high = Math.max(pattern[p], pattern[p + 2]);
+                int low = fold((byte) Math.min(pattern[p], pattern[p + 2]));
+                int high = fold((byte) Math.max(pattern[p], pattern[p + 2]));
                 p += 2;
-                match |= c >= low && c <= high;
+                match |= fold(c) >= low && fold(c) <= high;
             } else {
-                match |= pattern[p] == c;
+                match |= fold(pattern[p]) == fold(c);
             }
             p++;
         }
         return match != negated ? p : -1;
+    }
+
+    private byte fold(byte c) {
+        return ignoreCase ? lowerCase(c) : c;
+    }
+
+    /// {@return an ASCII letter in lower case, and any other byte as it is}
+    public static byte lowerCase(byte c) {
+        return c >= 'A' && c <= 'Z' ? (byte) (c + ('a' - 'A')) : c;
     }
 }

@@ -177,6 +177,11 @@ class StreamEffectsTest {
             var random = new Random(SEED);
             for (int i = 0; i < COMMANDS; i++) {
                 List<String> command = StreamGenerator.next(random);
+                if (command.stream().anyMatch("entriesread"::equalsIgnoreCase)) {
+                    // A node logs this number after lowering it to the entries added, which Redis
+                    // 7.0 does not do.
+                    continue;
+                }
                 harness.nowMs = System.currentTimeMillis();
                 harness.call(client, command);
                 theirs.call(command);

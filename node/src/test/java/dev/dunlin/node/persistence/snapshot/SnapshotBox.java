@@ -398,8 +398,13 @@ final class SnapshotBox implements AutoCloseable {
                     } else if (index % 2 == 0) {
                         groups.acknowledge(group, known, 1, index);
                     } else {
-                        groups.assign(known, 1, index, consumer);
-                        groups.delivered(known, 9, groups.deliveries(known) + 1);
+                        groups.deliverAgain(
+                                group,
+                                known,
+                                consumer,
+                                new StreamId().set(1, index),
+                                9,
+                                groups.deliveries(known) + 1);
                     }
                     if (index % 30 == 0) {
                         groups.removeConsumer(group, consumer);
