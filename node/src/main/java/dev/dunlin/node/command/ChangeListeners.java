@@ -7,8 +7,11 @@ import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.keyspace.Database;
+import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.tracking.Tracker;
 import dev.dunlin.node.tracking.Tracking;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The one list of everything that is notified when a key changes. The listeners are notified in this order:
@@ -43,6 +46,15 @@ public final class ChangeListeners {
 
     /// How many keys the client's database had at the last event. A higher count means that a key is new.
     private long keysBefore;
+
+    /// The hash fields that the running command has changed; empty unless subkey notifications are on.
+    private List<byte[]> subkeys = List.of();
+
+    /// The argument with the key that the running command has last looked up for writing, if that key existed; else 0.
+    private int existingKey;
+
+    /// The type that this key had.
+    private String existingType = "";
 
     /// Whether the running command has changed something without naming the key.
     private boolean changedUnnamed;
@@ -164,6 +176,8 @@ public final class ChangeListeners {
         if (events.isOn()) {
             keysBefore = ctx.database().size();
             emitsMisses = KeyEvents.tellsMisses(command.name());
+            existingKey = 0;
+            subkeys = List.of();
         }
     }
 
@@ -179,6 +193,9 @@ public final class ChangeListeners {
             command.forEachKey(args, key -> notifyMigration(copying, ctx.database(), args, key));
         }
         changedUnnamed = false;
+        if (events.isOn()) {
+            subkeys = List.of();
+        }
     }
 
     // Keyspace events
@@ -191,21 +208,46 @@ public final class ChangeListeners {
     /// Emits an event for the key in this argument, in addition to the one that [CommandContext#changed] emits.
     public void emit(String name, Args args, int argument) {
         if (events.isOn()) {
-            events.tell(name, ctx.database(), args.address(argument), args.bytes(argument));
+            tell(name, ctx.database(), args, argument);
         }
     }
 
     /// Emits an event for a key of any database that is not in the arguments.
     void emit(String name, Database db, byte[] key) {
+        emit(name, db, key, List.of());
+    }
+
+    /// Same, for an event about these fields of a hash.
+    void emit(String name, Database db, byte[] key, List<byte[]> fields) {
         if (events.tells(name)) {
-            NativeCopy.run(key, address -> events.tell(name, db, address, key.length));
+            NativeCopy.run(key, address -> events.tell(name, db, address, key.length, fields));
+        }
+    }
+
+    /// Notes that the running command changes the hash field in this argument. Its events of class `h` name all such fields.
+    public void subkey(Args args, int argument) {
+        if (events.tellsSubkeys()) {
+            if (subkeys.isEmpty()) {
+                subkeys = new ArrayList<>();
+            }
+            subkeys.add(args.copy(argument));
+        }
+    }
+
+    /// The running command has looked up a key to change it. If its event replaces the whole value,
+    /// `overwritten` and `type_changed` follow from this, without any code in the handler.
+    void lookedUp(int argument, int ref) {
+        if (events.tellsOverwrites()) {
+            boolean exists = ref != CommandContext.MISSING;
+            existingKey = exists ? argument : 0;
+            existingType = exists ? ValueKind.typeName(ctx.entry(ref)) : "";
         }
     }
 
     /// Emits `new` even when the key count is unchanged, because the key has replaced another one.
     public void emitNew(Database db, Args args, int argument) {
         if (events.isOn()) {
-            events.tell(KeyEvents.NEW, db, args.address(argument), args.bytes(argument));
+            tell(KeyEvents.NEW, db, args, argument);
             keysBefore = ctx.database().size();
         }
     }
@@ -226,11 +268,36 @@ public final class ChangeListeners {
     private void emitChange(Database db, Args args, int argument) {
         if (db == ctx.database()) {
             if (db.size() > keysBefore) {
-                events.tell(KeyEvents.NEW, db, args.address(argument), args.bytes(argument));
+                tell(KeyEvents.NEW, db, args, argument);
             }
             keysBefore = db.size();
         }
-        events.tell(event, db, args.address(argument), args.bytes(argument));
+        boolean existed = argument == existingKey;
+        if (existed && KeyEvents.followsOverwrite(event)) {
+            emitOverwrite(db, args, argument);
+        }
+        tell(event, db, args, argument);
+        if (existed && KeyEvents.precedesOverwrite(event)) {
+            emitOverwrite(db, args, argument);
+        }
+    }
+
+    private void emitOverwrite(Database db, Args args, int argument) {
+        tell(KeyEvents.OVERWRITTEN, db, args, argument);
+        int ref =
+                db.find(
+                        args.slot(argument),
+                        args.address(argument),
+                        args.bytes(argument),
+                        args.hash(argument));
+        if (ref != CommandContext.MISSING
+                && !ValueKind.typeName(ctx.entry(ref)).equals(existingType)) {
+            tell(KeyEvents.TYPE_CHANGED, db, args, argument);
+        }
+    }
+
+    private void tell(String name, Database db, Args args, int argument) {
+        events.tell(name, db, args.address(argument), args.bytes(argument), subkeys);
     }
 
     // Registration

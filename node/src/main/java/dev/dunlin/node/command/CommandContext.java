@@ -333,6 +333,7 @@ public final class CommandContext {
         if (ref != MISSING && !client.noTouch()) {
             touch(ref);
         }
+        listeners.lookedUp(argument, ref);
         return ref;
     }
 

@@ -102,7 +102,7 @@ public final class FieldExpiry {
             database.delete(slot, hash.ref(), keyHash);
         }
         if (told) {
-            ctx.listeners().emit("hexpired", database, key);
+            ctx.listeners().emit("hexpired", database, key, gone);
             if (empty) {
                 ctx.listeners().emit(KeyEvents.DELETED, database, key);
             }

@@ -1,25 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.EventLetters;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.PubSub;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// Keyspace notifications: messages about what happens to keys, for clients that subscribe to them.
-///
-/// ```
-/// __keyspace@0__:<key>      the event, such as lpush
-/// __keyevent@0__:<event>    the key
-/// ```
+/// This class knows the events, and [EventChannels] publishes them.
 ///
 /// Most commands have one event, which this class knows. A handler whose event depends on its arguments names it with
 /// [CommandContext#event]. Nothing is built while `notify-keyspace-events` is empty.
@@ -31,6 +23,8 @@ final class KeyEvents {
     static final String EVICTED = "evicted";
     static final String MISSED = "keymiss";
     static final String NEW = "new";
+    static final String OVERWRITTEN = "overwritten";
+    static final String TYPE_CHANGED = "type_changed";
 
     /// No event.
     static final String NONE = "";
@@ -59,6 +53,8 @@ final class KeyEvents {
         CLASSES.put(EVICTED, 'e');
         CLASSES.put(MISSED, 'm');
         CLASSES.put(NEW, 'n');
+        CLASSES.put(OVERWRITTEN, 'o');
+        CLASSES.put(TYPE_CHANGED, 'c');
 
         // All others have the event of their own name.
         commands("xdel", "xdelex xackdel");
@@ -79,13 +75,15 @@ final class KeyEvents {
     }
 
     private final PubSub pubSub;
-    private boolean on;
-    private boolean keyspace;
-    private boolean keyevent;
+    private EventChannels channels;
     private String classes = "";
+    private boolean on;
+    private boolean subkeys;
+    private boolean overwrites;
 
     KeyEvents(PubSub pubSub, Settings settings) {
         this.pubSub = pubSub;
+        this.channels = new EventChannels(pubSub, "");
         settings.onChange(
                 () -> configure(settings.get(Directives.NOTIFY_KEYSPACE_EVENTS)),
                 Directives.NOTIFY_KEYSPACE_EVENTS);
@@ -110,6 +108,16 @@ final class KeyEvents {
         return CLASSES.containsKey(event) ? event : NONE;
     }
 
+    /// {@return whether the event stores a new value under a key, and `overwritten` comes before it}
+    static boolean followsOverwrite(String event) {
+        return event.equals("set") || (event.endsWith("store") && !precedesOverwrite(event));
+    }
+
+    /// {@return whether the event puts an existing value under a key, and `overwritten` comes after it}
+    static boolean precedesOverwrite(String event) {
+        return event.equals("rename_to") || event.equals("copy_to") || event.equals("restore");
+    }
+
     /// {@return whether a command tells of keys that it has not found} Those that only look at how a value is stored do not.
     static boolean tellsMisses(String command) {
         return !command.startsWith("object")
@@ -118,10 +126,21 @@ final class KeyEvents {
     }
 
     private void configure(String letters) {
-        keyspace = letters.indexOf('K') >= 0;
-        keyevent = letters.indexOf('E') >= 0;
-        classes = letters.replace("A", "g$lshzxetda");
-        on = keyspace || keyevent;
+        channels = new EventChannels(pubSub, letters);
+        classes = EventLetters.expand(letters);
+        subkeys = channels.hasSubkeyChannels();
+        on = subkeys || channels.hasKeyChannels();
+        overwrites = tells(OVERWRITTEN) || tells(TYPE_CHANGED);
+    }
+
+    /// {@return whether events name the fields that have changed}
+    boolean tellsSubkeys() {
+        return subkeys;
+    }
+
+    /// {@return whether events depend on the type that a key had before it changed}
+    boolean tellsOverwrites() {
+        return overwrites;
     }
 
     /// {@return whether a change may have to be published}
@@ -133,34 +152,13 @@ final class KeyEvents {
         return on && classes.indexOf(CLASSES.getOrDefault(event, '?')) >= 0;
     }
 
-    /// Tells the subscribers what has happened to a key.
-    void tell(String event, Database database, long key, int keyBytes) {
-        if (!tells(event)) {
-            return;
-        }
-        byte[] name = event.getBytes(UTF_8);
-        byte[] space = ("__keyspace@" + database.number() + "__:").getBytes(UTF_8);
-        byte[] events = ("__keyevent@" + database.number() + "__:" + event).getBytes(UTF_8);
-        ByteBuf memory =
-                PooledByteBufAllocator.DEFAULT.directBuffer(
-                        space.length + keyBytes + events.length + name.length);
-        try {
-            long at = memory.memoryAddress();
-            Memory.copyIn(space, 0, at, space.length);
-            Memory.copy(key, at + space.length, keyBytes);
-            long eventsAt = at + space.length + keyBytes;
-            Memory.copyIn(events, 0, eventsAt, events.length);
-            long nameAt = eventsAt + events.length;
-            Memory.copyIn(name, 0, nameAt, name.length);
-            if (keyspace) {
-                int channelBytes = space.length + keyBytes;
-                pubSub.publish(Kind.CHANNEL, at, channelBytes, nameAt, name.length);
-            }
-            if (keyevent) {
-                pubSub.publish(Kind.CHANNEL, eventsAt, events.length, key, keyBytes);
-            }
-        } finally {
-            memory.release();
+    /// Publishes an event, if its class is turned on.
+    ///
+    /// @param fields the fields that have changed; only events of hashes name them
+    void tell(String event, Database database, long key, int keyBytes, List<byte[]> fields) {
+        if (tells(event)) {
+            boolean ofHash = CLASSES.getOrDefault(event, '?') == 'h';
+            channels.publish(event, database.number(), key, keyBytes, ofHash ? fields : List.of());
         }
     }
 }

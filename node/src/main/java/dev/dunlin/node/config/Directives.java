@@ -59,8 +59,8 @@ public final class Directives {
     public static final Setting<Long> BUSY_REPLY_THRESHOLD = CLIENTS.mutable("busy-reply-threshold", longInteger(0, Long.MAX_VALUE), 5000L,
             "milliseconds after which a running script can be killed, and other clients are told that the node is busy; 0 for never", "lua-time-limit");
 
-    public static final Setting<String> NOTIFY_KEYSPACE_EVENTS = CLIENTS.mutable("notify-keyspace-events", text("letters of event classes", SpecialTypes::events), "",
-            "which changes of keys are published to subscribers: letters as in Redis; empty for none");
+    public static final Setting<String> NOTIFY_KEYSPACE_EVENTS = CLIENTS.mutable("notify-keyspace-events", text("letters of event classes", EventLetters::normalize), "",
+            "which changes of keys are published to subscribers: letters as in Redis 8.8, including `o`, `c` and the subkey channels `STIV`; empty for none");
 
     public static final Setting<Long> TRACKING_TABLE_MAX_KEYS = CLIENTS.mutable("tracking-table-max-keys", longInteger(0, Long.MAX_VALUE), 1_000_000L,
             "keys that are tracked for client-side caching; with 0, only the Java heap limits them");

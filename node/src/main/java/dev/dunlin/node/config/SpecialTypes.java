@@ -15,8 +15,6 @@ final class SpecialTypes {
     private static final int HZ_MIN = 1;
     private static final int HZ_MAX = 500;
     private static final Pattern PLAIN_HOST = Pattern.compile("[\\w.:%-]+");
-    private static final String EVENT_CLASSES = "g$lshzxetdan";
-    private static final String EVENT_TARGETS = "KEm";
     private static final List<String> TITLE_VARIABLES =
             List.of(
                     "title",
@@ -125,29 +123,6 @@ final class SpecialTypes {
             }
             at = close + 1;
         }
-    }
-
-    /// `notify-keyspace-events`; printed in Redis's order, `A` for all classes.
-    static String events(String letters) {
-        var classes = new StringBuilder();
-        for (int i = 0; i < letters.length(); i++) {
-            if ((EVENT_CLASSES + EVENT_TARGETS + "A").indexOf(letters.charAt(i)) < 0) {
-                throw new IllegalArgumentException(
-                        "Invalid event class character. Use 'Ag$lshzxeKEtmdna'.");
-            }
-        }
-        // `n` (a new key) is a class of its own and not part of `A`.
-        String all = EVENT_CLASSES.substring(0, EVENT_CLASSES.length() - 1);
-        boolean every =
-                letters.indexOf('A') >= 0 || all.chars().allMatch(c -> letters.indexOf(c) >= 0);
-        if (every) {
-            classes.append('A');
-        }
-        (EVENT_CLASSES + EVENT_TARGETS)
-                .chars()
-                .filter(c -> letters.indexOf(c) >= 0 && !(every && all.indexOf(c) >= 0))
-                .forEach(c -> classes.append((char) c));
-        return classes.toString();
     }
 
     /// `hz`, which Redis keeps within bounds without a word.

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Keeps docs/compatibility.md up to date, which lists the commands of Redis that a node has. See [GeneratedPage].
 class CompatibilityTest {
     private static final String MISSING_OPTIONS =
-            "`XADD IDMP` and `IDMPAUTO`; `XREADGROUP CLAIM`; the letters `ocaSTIV` of `notify-keyspace-events`; `INFO keysizes`";
+            "`XADD IDMP` and `IDMPAUTO`; `XREADGROUP CLAIM`; `INFO keysizes`";
 
     /// What a command does differently from Redis, and why.
     private static final Map<String, String> NOTES =
@@ -77,6 +77,15 @@ class CompatibilityTest {
                     Map.entry(
                             "geosearch",
                             "`BYPOLYGON` is Valkey's; without `ASC`, `DESC` or `COUNT` its places come in another order, and `ANY` can choose others"),
+                    Map.entry(
+                            "config|get",
+                            "`notify-keyspace-events` shows `n`, `o` and `c` beside `A`; Redis 8.8 hides them, so they are lost when the value is set again"),
+                    Map.entry(
+                            "msetex",
+                            "the event `expire` comes after `set`, as for `SET`; in Redis 8.8 it comes first"),
+                    Map.entry(
+                            "delex",
+                            "a missing key causes no `keymiss` event; the same holds for `XACKDEL`"),
                     Map.entry("module|list", "lists the built-in features `bf` and `vectorset`"),
                     Map.entry(
                             "function|load",

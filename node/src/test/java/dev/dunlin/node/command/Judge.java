@@ -38,4 +38,11 @@ enum Judge {
                 "not compared with " + this + ": " + program + " is missing; run bin/dev setup");
         return ReferenceServer.startProgram(program, folder, directives);
     }
+
+    /// Starts Redis 8.8, or the server that `-Ddifferential.server` names.
+    static ReferenceServer startNewest(Path folder, String... directives) throws IOException {
+        return ReferenceServer.isNamed()
+                ? ReferenceServer.start(folder, directives)
+                : REDIS_8_8.start(folder, directives);
+    }
 }

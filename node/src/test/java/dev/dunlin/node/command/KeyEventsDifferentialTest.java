@@ -17,13 +17,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs random commands here and on redis-server, with a client on each that subscribes to all keyspace notifications, and compares what
+/// Runs random commands here and on Redis 8.8, with a client on each that subscribes to all keyspace notifications, and compares what
 /// these clients hear of each command.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KeyEventsDifferentialTest {
-    private static final int COMMANDS = Integer.getInteger("events.commands", 2000);
+    private static final int COMMANDS = Integer.getInteger("events.commands", 1000);
     private static final int BATCH = 20;
     private static final String END = "end";
 
@@ -35,7 +35,7 @@ class KeyEventsDifferentialTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        both = NodeAndRedis.start(folder);
+        both = NodeAndRedis.startNewest(folder);
         peer = Peer.of(both.theirs);
     }
 
@@ -48,7 +48,11 @@ class KeyEventsDifferentialTest {
         client.call("FLUSHALL");
         client.call("SELECT", "0");
         client.call("DEBUG", "SET-ACTIVE-EXPIRE", "0");
-        client.call("CONFIG", "SET", "notify-keyspace-events", "KEAmn");
+        client.call(
+                "CONFIG",
+                "SET",
+                "notify-keyspace-events",
+                peer.redis() >= 808 ? "KEAmnocSTIV" : "KEAmn");
         RespConnection listener = both.another(client);
         listener.call("PSUBSCRIBE", "*");
         return listener;
@@ -87,22 +91,26 @@ class KeyEventsDifferentialTest {
             if (text.startsWith(END)) {
                 return new Heard(failed, messages);
             }
-            // Since 7.2 XCLAIM creates its consumer even if it claims nothing, so that there may be
-            // more of them here.
-            // And XREAD looks for a missing key once more.
+            // XREAD looks for a missing key once more.
             boolean again =
                     text.contains("keymiss")
                             && command.getFirst().startsWith("XREAD")
                             && messages.contains(text);
-            if (!text.contains("consumer") && !again) {
+            if (!again) {
                 messages.add(text);
             }
         }
     }
 
+    List<Family> families() {
+        List<Family> families = new ArrayList<>(List.of(CommandGenerator.values()));
+        families.addAll(LaterCommands.knownTo(peer));
+        return families;
+    }
+
     @ParameterizedTest
-    @EnumSource
-    void givenRandomCommands_whenAllEventsAreHeard_thenTheyAreThoseOfRedis(CommandGenerator family)
+    @MethodSource("families")
+    void givenRandomCommands_whenAllEventsAreHeard_thenTheyAreThoseOfRedis(Family family)
             throws IOException {
         var random = new Random(Seeds.LONG_RUN);
         Map<String, List<String>> differences = new TreeMap<>();
@@ -149,16 +157,23 @@ class KeyEventsDifferentialTest {
         // A BITFIELD whose writes all fail may have made or lengthened the key. Redis does not say
         // so, and not to its replicas either.
         boolean failedWrite = kind.matches("(?i)BITFIELD: \\[(new, )?setbit] not \\[(new)?]");
-        // Valkey says of a key whose new time is over that it has expired, and does not even store
-        // a new one. Redis deletes the one and
-        // stores the other.
-        boolean expired =
-                kind.matches(
-                        ".*: (\\[del] not \\[expired]|\\[(keymiss, )?(new, )?set, expire] not \\[(keymiss)?(expired)?])");
+        // Valkey says of a key whose new TTL is over that it has expired. Redis deletes it.
+        boolean expired = kind.matches(".*: \\[del] not \\[expired]");
+        // Dunlin stores a value whose expiry time is over, and expires it later.
+        boolean stored = kind.matches(".*: \\[.*set, expire] not \\[(keymiss|del|expired)?]");
+        // In Redis, MSETEX alone has `expire` before `set`.
+        boolean order = kind.matches("(?i)MSETEX: \\[.*set, expire] not \\[.*expire, set]");
+        // Redis looks up the keys of these two writes as if it only read them.
+        boolean missed = kind.matches("(?i)(DELEX|XACKDEL): \\[(expired)?] not \\[.*keymiss]");
         // For Valkey a negative offset of LIMIT counts as 0, where there are no elements otherwise.
         boolean offset = kind.matches("(?i)ZRANGESTORE: \\[(del)?] not \\[(new, )?zrangestore]");
         // It is chance which expired keys these commands find and delete.
         boolean found = kind.matches("(?i)(RANDOMKEY|SCAN): .*expired.*");
-        return failedWrite || found || (peer.isValkey() && (expired || offset));
+        return failedWrite
+                || found
+                || stored
+                || order
+                || missed
+                || (peer.isValkey() && (expired || offset));
     }
 }

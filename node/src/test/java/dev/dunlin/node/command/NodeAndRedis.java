@@ -36,9 +36,18 @@ final class NodeAndRedis implements AutoCloseable {
 
     static NodeAndRedis start(Path folder) throws Exception {
         assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
-        var redis =
+        return beside(
                 ReferenceServer.start(
-                        folder, "--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0");
+                        folder, "--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0"),
+                folder);
+    }
+
+    /// Starts a node beside Redis 8.8, or beside the server that `-Ddifferential.server` names.
+    static NodeAndRedis startNewest(Path folder) throws Exception {
+        return beside(Judge.startNewest(folder), folder);
+    }
+
+    private static NodeAndRedis beside(ReferenceServer redis, Path folder) throws Exception {
         var settings = new Settings();
         settings.set(Directives.PORT, Ports.free());
         settings.set(Directives.BIND, List.of("127.0.0.1"));

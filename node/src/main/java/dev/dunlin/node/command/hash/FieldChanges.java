@@ -46,19 +46,24 @@ final class FieldChanges {
         // A replica may receive an expiry time far in the past, and waits for its primary to delete
         // the field. The time must not be stored as 0, which means no expiry.
         hash.expire(args.address(field), args.bytes(field), Math.max(1, atMs));
-        timed.add(args.copy(field));
+        note(timed, field);
         return false;
     }
 
     void persist(int field) {
         hash.expire(args.address(field), args.bytes(field), HashValue.NO_TIME);
-        persistent.add(args.copy(field));
+        note(persistent, field);
     }
 
     void delete(int field) {
         if (hash.remove(args.address(field), args.bytes(field))) {
-            deleted.add(args.copy(field));
+            note(deleted, field);
         }
+    }
+
+    private void note(List<byte[]> changed, int field) {
+        changed.add(args.copy(field));
+        ctx.listeners().subkey(args, field);
     }
 
     /// Records the changes, and deletes the hash if no field is left.

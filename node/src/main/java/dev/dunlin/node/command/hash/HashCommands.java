@@ -71,7 +71,7 @@ public final class HashCommands {
         HashValue hash = Hashes.writeOrCreate(ctx, args, 1);
         int created = 0;
         for (int i = 2; i < args.count(); i += 2) {
-            if (put(hash, args, i)) {
+            if (put(ctx, hash, args, i)) {
                 created++;
             }
         }
@@ -79,7 +79,8 @@ public final class HashCommands {
         return created;
     }
 
-    private static boolean put(HashValue hash, Args args, int field) {
+    private static boolean put(CommandContext ctx, HashValue hash, Args args, int field) {
+        ctx.listeners().subkey(args, field);
         return hash.put(
                 args.address(field),
                 args.bytes(field),
@@ -93,7 +94,7 @@ public final class HashCommands {
             reply.integer(0);
             return;
         }
-        put(there != null ? there : Hashes.writeOrCreate(ctx, args, 1), args, 2);
+        put(ctx, there != null ? there : Hashes.writeOrCreate(ctx, args, 1), args, 2);
         ctx.changed(args, 1);
         reply.integer(1);
     }
@@ -125,6 +126,7 @@ public final class HashCommands {
         boolean empty = false;
         for (int i = 2; hash != null && !empty && i < args.count(); i++) {
             if (hash.remove(args.address(i), args.bytes(i))) {
+                ctx.listeners().subkey(args, i);
                 deleted++;
                 empty = hash.count() == 0;
             }
@@ -198,6 +200,7 @@ public final class HashCommands {
         }
         HashValue hash = there != null ? there : Hashes.writeOrCreate(ctx, args, 1);
         hash.putInteger(args.address(2), args.bytes(2), sum);
+        ctx.listeners().subkey(args, 2);
         ctx.changed(args, 1);
         reply.integer(sum);
     }
@@ -225,6 +228,7 @@ public final class HashCommands {
         byte[] text = sum.text();
         HashValue hash = there != null ? there : Hashes.writeOrCreate(ctx, args, 1);
         hash.putKeepingTime(args.address(2), args.bytes(2), text);
+        ctx.listeners().subkey(args, 2);
         ctx.changed(args, 1);
         reply.bulk(text);
         if (ctx.effects().listening()) {

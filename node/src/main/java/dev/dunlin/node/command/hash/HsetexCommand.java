@@ -29,13 +29,7 @@ final class HsetexCommand {
             return;
         }
         if (options.timed && options.atMs <= ctx.unixMs() && ctx.services().mayExpire()) {
-            if (there != null) {
-                var changes = new FieldChanges(ctx, args, there);
-                for (int i = options.fields().first(); i < options.fields().end(); i += 2) {
-                    changes.delete(i);
-                }
-                changes.end(options.atMs);
-            }
+            setExpired(ctx, args, options, there);
             reply.integer(1);
             return;
         }
@@ -55,6 +49,19 @@ final class HsetexCommand {
         return true;
     }
 
+    /// With an expiry time in the past, each field is set and deleted, as in Redis. Subscribers get both events.
+    private static void setExpired(
+            CommandContext ctx, Args args, FieldOptions options, @Nullable HashValue there) {
+        HashValue hash = there != null ? there : Hashes.writeOrCreate(ctx, args, 1);
+        var changes = new FieldChanges(ctx, args, hash);
+        for (int i = options.fields().first(); i < options.fields().end(); i += 2) {
+            hash.putInteger(args.address(i), args.bytes(i), 0);
+            changes.delete(i);
+        }
+        ctx.changed(args, 1, 0);
+        changes.end(options.atMs);
+    }
+
     private static void set(
             CommandContext ctx,
             Args args,
@@ -67,6 +74,7 @@ final class HsetexCommand {
             int bytes = args.bytes(i);
             long value = args.address(i + 1);
             int valueBytes = args.bytes(i + 1);
+            ctx.listeners().subkey(args, i);
             if (options.keepsOrPersists) {
                 hash.putKeepingTime(field, bytes, value, valueBytes);
             } else {
