@@ -9,12 +9,14 @@ import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.args.Reach;
 import dev.dunlin.node.command.args.Secrets;
 import dev.dunlin.node.observe.LatencyHistogram;
+import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntConsumer;
@@ -119,10 +121,20 @@ public final class Command {
 
     /// Same, with a category that rules can name.
     public static Command ofModule(String name, Handler handler, String category, Flag... flags) {
+        return ofModule(name, -1, handler, category, flags);
+    }
+
+    /// Same, for a module that declares the arity.
+    public static Command ofModule(String name, int arity, Handler handler, Flag... flags) {
+        return ofModule(name, arity, handler, "", flags);
+    }
+
+    private static Command ofModule(
+            String name, int arity, Handler handler, String category, Flag... flags) {
         Flag[] all = Arrays.copyOf(flags, flags.length + 1);
         all[flags.length] = Flag.MODULE;
         KeySpec key = KeySpec.first("RW", "access", "update");
-        return command(name, -1, key, handler, category, all);
+        return command(name, arity, key, handler, category, all);
     }
 
     /// A command with keys.
@@ -200,6 +212,11 @@ public final class Command {
 
     public boolean acceptsArity(int arguments) {
         return arity >= 0 ? arguments == arity : arguments >= -arity;
+    }
+
+    /// {@return the error for a call that does not fit the arity} Redis names the commands of vector sets in upper case.
+    RespError wrongArity() {
+        return RespError.wrongArity(has(Flag.MODULE) ? name.toUpperCase(Locale.ROOT) : name);
     }
 
     public List<KeySpec> keySpecs() {

@@ -193,7 +193,7 @@ public final class CommandRunner {
         }
         if (refusal == null && command != null) {
             if (!command.acceptsArity(args.count())) {
-                refusal = RespError.wrongArity(command.name());
+                refusal = command.wrongArity();
             } else {
                 Command judged = forGuards(client, command, args);
                 if (!willBeQueued(client, command) && guards.mustWait(ctx, client, judged, args)) {
@@ -204,11 +204,7 @@ public final class CommandRunner {
         }
         Transaction transaction = client.transaction();
         if (refusal == null && command != null && transaction.isOpen()) {
-            // The handlers of MULTI and WATCH refuse to run
-            // here, because their error does not break EXEC.
-            boolean allowed =
-                    TransactionCommands.runsInsideMulti(command) || !command.has(Flag.NO_MULTI);
-            refusal = allowed ? null : RespError.NOT_IN_MULTI;
+            refusal = command.has(Flag.NO_MULTI) ? RespError.NOT_IN_MULTI : null;
         }
         if (refusal != null) {
             refuse(client, command, refusal, reply);

@@ -6,7 +6,6 @@ import static dev.dunlin.node.command.args.Flag.ALLOW_BUSY;
 import static dev.dunlin.node.command.args.Flag.FAST;
 import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
-import static dev.dunlin.node.command.args.Flag.NO_MULTI;
 import static dev.dunlin.node.command.args.Flag.SKIP_SLOWLOG;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
@@ -27,11 +26,11 @@ public final class TransactionCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name      arity  handler                       category       flags
-        command("multi",    1,    TransactionCommands::multi,   "transaction", NOSCRIPT, LOADING, STALE, FAST, NO_MULTI, ALLOW_BUSY),
+        command("multi",    1,    TransactionCommands::multi,   "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY),
         command("exec",     1,    TransactionCommands::exec,    "transaction", NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG).concerningKeys(),
         command("discard",  1,    TransactionCommands::discard, "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY),
         command("watch",   -2,    KeySpec.all("RO"),
-                                  TransactionCommands::watch,   "transaction", NOSCRIPT, LOADING, STALE, FAST, NO_MULTI, ALLOW_BUSY),
+                                  TransactionCommands::watch,   "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY),
         command("unwatch",  1,    TransactionCommands::unwatch, "transaction", NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)); }
     // spotless:on
 

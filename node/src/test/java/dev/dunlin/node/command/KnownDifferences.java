@@ -111,7 +111,7 @@ final class KnownDifferences {
             new Known(LATER, "xread", (c, o, t) -> o.text().startsWith("ERR Unbalanced") && t.text().startsWith("ERR Unbalanced")),
             new Known(LATER, "object xinfo xgroup memory command slowlog latency client pubsub", (c, o, t) -> c.size() == 2 && c.get(1).equalsIgnoreCase("help") && t.elements().size() > 1),
             new Known(LATER, "lolwut", (c, o, t) -> true),
-            new Known(LATER, "command", (c, o, t) -> c.size() > 1 && c.get(1).matches("(?i)docs|info") && o.type() == t.type() && o.elements().size() == t.elements().size()),
+            new Known(ANY, "command", (c, o, t) -> c.size() > 1 && c.get(1).matches("(?i)docs|info") && o.type() == t.type() && o.elements().size() == t.elements().size()),
             // Coordinates are the shortest text that is the same number.
             new Known(REDIS_8, "geo*", (c, o, t) -> sameNumbers(o, t)),
             // LSET takes only the lower half of an index for a small list, and changes the element there.

@@ -34,7 +34,7 @@ final class CommandShapes {
 
     record Repeated(Shape part) implements Shape {}
 
-    /// Commands that Redis 7.0 lacks, and those whose documented syntax says too little to get past the first check.
+    /// Commands whose documented syntax says too little to get past the first check.
     private static final String LINES =
             """
             acl|dryrun default get|mget { K }

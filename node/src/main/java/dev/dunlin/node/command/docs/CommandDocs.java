@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// What COMMAND reports about a command besides its row: tips, notes on its keys, and the
 /// documentation from which clients make help texts.
 ///
-/// These are facts about Redis's commands and not rules of this node, so they are data: `command-docs.txt` has the replies of a
-/// real server, one element per line. It has nothing about commands that Redis does not know.
+/// These are data and not rules of this node: `bin/lib/command-docs.py` writes them to `command-docs.txt`, one element of a reply per line.
+/// The file may describe commands that a node lacks. Only those in the node's table are served.
 ///
 /// Thread: immutable; read once per process, at the first use.
 public final class CommandDocs {

@@ -32,10 +32,10 @@ public final class HashExpiryCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name           arity  keys                                      handler                            category  flags
-        command("hexpire",      -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hexpire,       "hash", WRITE, DENYOOM, FAST),
-        command("hpexpire",     -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpexpire,      "hash", WRITE, DENYOOM, FAST),
-        command("hexpireat",    -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hexpireat,     "hash", WRITE, DENYOOM, FAST),
-        command("hpexpireat",   -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpexpireat,    "hash", WRITE, DENYOOM, FAST),
+        command("hexpire",      -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hexpire,       "hash", WRITE, FAST),
+        command("hpexpire",     -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpexpire,      "hash", WRITE, FAST),
+        command("hexpireat",    -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hexpireat,     "hash", WRITE, FAST),
+        command("hpexpireat",   -6,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpexpireat,    "hash", WRITE, FAST),
         command("hpersist",     -5,    KeySpec.first("RW", "update"),            HashExpiryCommands::hpersist,      "hash", WRITE, FAST),
         command("httl",         -5,    KeySpec.first("RO", "access"),            HashExpiryCommands::httl,          "hash", READONLY, FAST),
         command("hpttl",        -5,    KeySpec.first("RO", "access"),            HashExpiryCommands::hpttl,         "hash", READONLY, FAST),

@@ -52,19 +52,19 @@ public final class VectorSetCommands {
     // spotless:off
     public static List<Command> table() { return List.of(
         //       name            handler                         flags
-        ofModule("vadd",         VectorSetCommands::vadd,        WRITE, DENYOOM),
-        ofModule("vrem",         VectorSetCommands::vrem,        WRITE),
-        ofModule("vsim",         SimilarityCommand::vsim,        READONLY),
-        ofModule("vcard",        VectorSetCommands::vcard,       READONLY, FAST),
-        ofModule("vdim",         VectorSetCommands::vdim,        READONLY, FAST),
-        ofModule("vemb",         VectorSetCommands::vemb,        READONLY, FAST),
-        ofModule("vsetattr",     VectorSetCommands::vsetattr,    WRITE, FAST),
-        ofModule("vgetattr",     VectorSetCommands::vgetattr,    READONLY, FAST),
-        ofModule("vlinks",       VectorSetCommands::vlinks,      READONLY, FAST),
-        ofModule("vinfo",        VectorSetCommands::vinfo,       READONLY, FAST),
-        ofModule("vrandmember",  VectorSetCommands::vrandmember, READONLY),
-        ofModule("vrange",       VrangeCommand::vrange,          READONLY),
-        ofModule("vismember",    VectorSetCommands::vismember,   READONLY)); }
+        ofModule("vadd",         -5, VectorSetCommands::vadd,        WRITE, DENYOOM),
+        ofModule("vrem",          3, VectorSetCommands::vrem,        WRITE),
+        ofModule("vsim",         -4, SimilarityCommand::vsim,        READONLY),
+        ofModule("vcard",         2, VectorSetCommands::vcard,       READONLY, FAST),
+        ofModule("vdim",          2, VectorSetCommands::vdim,        READONLY, FAST),
+        ofModule("vemb",         -3, VectorSetCommands::vemb,        READONLY, FAST),
+        ofModule("vsetattr",      4, VectorSetCommands::vsetattr,    WRITE, FAST),
+        ofModule("vgetattr",      3, VectorSetCommands::vgetattr,    READONLY, FAST),
+        ofModule("vlinks",       -3, VectorSetCommands::vlinks,      READONLY, FAST),
+        ofModule("vinfo",         2, VectorSetCommands::vinfo,       READONLY, FAST),
+        ofModule("vrandmember",  -2, VectorSetCommands::vrandmember, READONLY),
+        ofModule("vrange",       -4, VrangeCommand::vrange,          READONLY),
+        ofModule("vismember",     3, VectorSetCommands::vismember,   READONLY)); }
     // spotless:on
 
     private VectorSetCommands() {}
