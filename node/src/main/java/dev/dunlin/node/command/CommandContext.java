@@ -15,6 +15,7 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
+import dev.dunlin.node.observe.KeySizeScan;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.RespError;
@@ -55,6 +56,7 @@ public final class CommandContext {
     private final Effects effects = new Effects();
     private final RandomGenerator random = new SplittableRandom();
     private final Values values;
+    private final KeySizeScan keySizes;
     private final Args spareArgs;
     private final ReplicaKeys replicaKeys;
 
@@ -83,6 +85,7 @@ public final class CommandContext {
         this.client = nobody;
         this.database = keyspace.database(0);
         this.values = new Values(keyspace);
+        this.keySizes = new KeySizeScan(keyspace, values);
         this.spareArgs = new Args(keyspace.index(), services.clusterEnabled());
 
         this.monitors = new Monitors(services.pubSub());
@@ -255,6 +258,10 @@ public final class CommandContext {
     /// {@return whether it is a node of a cluster without numbered databases, as all are in Redis}
     public boolean hasOnlyDatabaseOfCluster() {
         return services.clusterEnabled() && keyspace.databases() == 1;
+    }
+
+    public KeySizeScan keySizes() {
+        return keySizes;
     }
 
     public KeyFinder finder() {

@@ -41,6 +41,12 @@ public interface InfoFacts {
     /// {@return the databases that have keys}
     List<Keys> keyspace();
 
+    /// {@return the sizes of values, by database; see [KeySizeScan]}
+    List<SizeHistograms> keySizes();
+
+    /// {@return the latest session of HOTKEYS, or null}
+    @Nullable HotKeySession hotKeys();
+
     /// How often, and for how long at most, clients had to wait because the primary's lease had lapsed.
     ///
     /// @param durability null until the node has joined, because only then does it know its mode

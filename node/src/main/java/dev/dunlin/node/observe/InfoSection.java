@@ -15,12 +15,14 @@ public enum InfoSection {
     STATS("Stats"),
     REPLICATION("Replication"),
     CPU("CPU"),
+    HOTKEYS("Hotkeys"),
     MODULES("Modules"),
     COMMANDSTATS("Commandstats"),
     ERRORSTATS("Errorstats"),
     LATENCYSTATS("Latencystats"),
     CLUSTER("Cluster"),
-    KEYSPACE("Keyspace");
+    KEYSPACE("Keyspace"),
+    KEYSIZES("Keysizes");
 
     private static final Set<InfoSection> ON_DEMAND = Set.of(COMMANDSTATS, LATENCYSTATS);
 

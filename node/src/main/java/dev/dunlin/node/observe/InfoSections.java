@@ -39,6 +39,8 @@ public final class InfoSections {
             case STATS -> stats(text, facts.stats());
             case REPLICATION -> text.lines(facts.replication());
             case CPU -> cpu(text, facts.cpu());
+            case HOTKEYS -> hotKeys(text, facts.hotKeys());
+            case KEYSIZES -> facts.keySizes().forEach(sizes -> sizes.write(text));
             case MODULES -> modules(text);
             case LATENCYSTATS ->
                     facts.commands()
@@ -52,6 +54,14 @@ public final class InfoSections {
                                             "count=" + count));
             case CLUSTER -> cluster(text, facts.membership());
             case KEYSPACE -> facts.keyspace().forEach(keys -> keys(text, keys));
+        }
+    }
+
+    private static void hotKeys(InfoText text, @Nullable HotKeySession session) {
+        if (session != null) {
+            // The CPU time that counting takes is not measured.
+            text.field("hotkeys-tracking-active", session.isActive())
+                    .field("hotkeys-cmd-cpu-time", 0);
         }
     }
 

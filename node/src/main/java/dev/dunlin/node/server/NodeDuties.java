@@ -43,6 +43,7 @@ final class NodeDuties {
                 .add("defragmentation", parts.defragmentation::tick)
                 .add("clients' memory", parts.clientMemory::tick)
                 .add("expiry", parts.expiryAndReclaim::tick)
+                .add("key sizes", parts.context.keySizes()::tick)
                 .add("health", this::reportHealth);
     }
 

@@ -20,8 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Keeps docs/compatibility.md up to date, which lists the commands of Redis that a node has. See [GeneratedPage].
 class CompatibilityTest {
-    private static final String MISSING_OPTIONS =
-            "`XADD IDMP` and `IDMPAUTO`; `XREADGROUP CLAIM`; `INFO keysizes`";
+    private static final String MISSING_OPTIONS = "`XADD IDMP` and `IDMPAUTO`; `XREADGROUP CLAIM`";
 
     /// What a command does differently from Redis, and why.
     private static final Map<String, String> NOTES =
@@ -52,7 +51,13 @@ class CompatibilityTest {
                             "`memory-bytes` is estimated from a sample of keys, and can be turned on at run time; bytes sent to replicas are not counted"),
                     Map.entry(
                             "hotkeys",
-                            "keys are cut at 1,024 bytes; INFO has no `Hotkeys` section"),
+                            "keys are cut at 1,024 bytes; `hotkeys-cmd-cpu-time` in INFO is always 0"),
+                    Map.entry(
+                            "info",
+                            "above 4,096 keys, `keysizes` shows the last background scan; see [key sizes](monitoring.md#key-sizes)"),
+                    Map.entry(
+                            "subscribe",
+                            "allowed above `maxmemory`, where Redis 8.8 answers `OOM`; the same holds for `PSUBSCRIBE` and `SSUBSCRIBE`"),
                     Map.entry(
                             "storedconfig",
                             "only in Dunlin; see [stored configuration](operations.md#change-settings-users-and-functions)"),

@@ -314,9 +314,13 @@ class ObservationTest {
                 List<String> theirs = fields(redis.call("INFO", section));
                 List<String> ours = fields(TestNodes.ask(node, "INFO", section).substring(1));
                 ours.removeAll(LATER_FIELDS);
+                ours.removeIf(name -> name.matches("# Hotkeys|# Keysizes|db0_distrib_.*"));
                 assertThat(ours).as(section).isEqualTo(theirs);
             }
         }
+        assertThat(TestNodes.ask(node, "INFO"))
+                .containsSubsequence(
+                        "\r\n\r\n# CPU", "# Hotkeys", "# Modules", "# Keyspace", "# Keysizes");
     }
 
     @Test
@@ -408,7 +412,9 @@ class ObservationTest {
         for (String line : info.lines().toList()) {
             String name = line.startsWith("#") ? line : line.replaceAll(":.*", "");
             // The servers have run different commands.
-            if (!name.startsWith("cmdstat_") && !name.startsWith("latency_percentiles_usec_")) {
+            if (!name.isEmpty()
+                    && !name.startsWith("cmdstat_")
+                    && !name.startsWith("latency_percentiles_usec_")) {
                 names.add(name);
             }
         }

@@ -16,9 +16,11 @@ import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
+import dev.dunlin.node.observe.HotKeySession;
 import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.observe.ProcessStats;
+import dev.dunlin.node.observe.SizeHistograms;
 import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.process.Supervisor;
 import dev.dunlin.node.pubsub.Kind;
@@ -53,6 +55,16 @@ public final class NodeFacts implements InfoFacts {
         this.services = ctx.services();
         this.settings = services.settings();
         this.observation = services.observation();
+    }
+
+    @Override
+    public List<SizeHistograms> keySizes() {
+        return ctx.keySizes().request();
+    }
+
+    @Override
+    public @Nullable HotKeySession hotKeys() {
+        return observation.hotKeys();
     }
 
     @Override
