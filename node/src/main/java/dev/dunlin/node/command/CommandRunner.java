@@ -200,6 +200,8 @@ public final class CommandRunner {
                     return false;
                 }
                 refusal = guards.refusal(ctx, client, judged, args);
+                // The checks may have evicted a key that this client has cached.
+                writeInvalidations(client, reply);
             }
         }
         Transaction transaction = client.transaction();
@@ -238,9 +240,7 @@ public final class CommandRunner {
         if (tracker != null && !transaction.isOpen() && !ready.name().startsWith("client")) {
             tracker.commandEnded();
         }
-        if (tracker != null && !client.isScript() && tracker.writeWaiting(reply)) {
-            keepWritten(reply);
-        }
+        writeInvalidations(client, reply);
         if (client.asking() && !ready.name().equals("asking") && !transaction.isOpen()) {
             client.asking(false);
         }
@@ -248,6 +248,13 @@ public final class CommandRunner {
             ctx.listeners().blockedKeys().serve(ctx, this, unixMs);
         }
         return true;
+    }
+
+    private void writeInvalidations(Client client, ReplyWriter reply) {
+        Tracker tracker = client.tracker();
+        if (tracker != null && !client.isScript() && tracker.writeWaiting(reply)) {
+            keepWritten(reply);
+        }
     }
 
     /// A script with flags passes the same checks as a command with those flags, before it starts.

@@ -76,4 +76,17 @@ class InvalidationTest {
         assertThat(cache.read().string()).isEqualTo("v");
         assertThat(nextInvalidatedKey()).isEqualTo("target");
     }
+
+    @Test
+    void givenATrackedKey_whenItIsEvictedForTheNextCommand_thenTheInvalidationComesFirst()
+            throws IOException {
+        cache.call("SET", "k", "v");
+        cache.call("GET", "k");
+
+        cache.sendRaw("CONFIG SET maxmemory-policy allkeys-random maxmemory 1\r\nPING\r\n");
+
+        assertThat(cache.read().text()).isEqualTo("OK");
+        assertThat(nextInvalidatedKey()).isEqualTo("k");
+        assertThat(cache.read().text()).isEqualTo("PONG");
+    }
 }
