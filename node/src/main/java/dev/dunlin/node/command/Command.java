@@ -585,6 +585,12 @@ public final class Command {
         rejected++;
     }
 
+    /// Turns a call that has waited into a rejected one. CONFIG RESETSTAT may have removed the call already.
+    void countRejectedAfterWait() {
+        calls = Math.max(0, calls - 1);
+        rejected++;
+    }
+
     public void countFailed() {
         failed++;
     }

@@ -245,7 +245,9 @@ public final class CommandRunner {
             client.asking(false);
         }
         if (ctx.listeners().blockedKeys().hasReady() && !inTransaction) {
-            ctx.listeners().blockedKeys().serve(ctx, this, unixMs);
+            // A key may have expired during a long transaction or script.
+            long nowMs = Math.max(unixMs, ctx.services().exactTime().toEpochMilli());
+            ctx.listeners().blockedKeys().serve(ctx, this, nowMs);
         }
         return true;
     }
@@ -326,6 +328,7 @@ public final class CommandRunner {
     void retry(Client client, Command command, Args args, ReplyWriter reply) {
         RespError refusal = guards.refusal(ctx, client, command, args);
         if (refusal != null) {
+            countRefusedWait(command, refusal);
             reply.error(refusal);
             return;
         }
@@ -350,11 +353,18 @@ public final class CommandRunner {
                             unixMs,
                             (client, command, args) -> {
                                 RespError refusal = guards.refusal(ctx, client, command, args);
-                                return refusal != null && END_A_WAIT.contains(refusal.prefix())
-                                        ? refusal
-                                        : null;
+                                if (refusal == null || !END_A_WAIT.contains(refusal.prefix())) {
+                                    return null;
+                                }
+                                countRefusedWait(command, refusal);
+                                return refusal;
                             });
         }
+    }
+
+    private void countRefusedWait(Command command, RespError refusal) {
+        command.countRejectedAfterWait();
+        ctx.services().stats().countError(refusal);
     }
 
     /// Runs a command that has passed all checks and logs what it changed.

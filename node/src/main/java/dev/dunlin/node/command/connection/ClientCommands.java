@@ -250,6 +250,11 @@ public final class ClientCommands {
             return;
         }
         wait.cancel();
+        Command waiting = target.lastCommand();
+        if (error && waiting != null) {
+            waiting.countFailed();
+            ctx.services().stats().countError(RespError.UNBLOCKED);
+        }
         target.link().endWait(error ? later -> later.error(RespError.UNBLOCKED) : timedOut);
         reply.integer(1);
     }
