@@ -57,18 +57,8 @@ public final class KeyRouting {
 
     /// {@return whether the command, or a queued command that it executes, may take more memory}
     public boolean mayGrow(Client client, Command command) {
-        if (client.transaction().isOpen() && !endsTransaction(command)) {
-            // The command will be queued, and that takes memory even if it is a read.
-            return true;
-        }
-        return has(client, command, Flag.DENYOOM);
-    }
 
-    private static boolean endsTransaction(Command command) {
-        return switch (command.name()) {
-            case "exec", "discard", "quit", "reset" -> true;
-            default -> false;
-        };
+        return has(client, command, Flag.DENYOOM);
     }
 
     private static boolean has(Client client, Command command, Flag flag) {

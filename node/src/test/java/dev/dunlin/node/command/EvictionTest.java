@@ -28,7 +28,7 @@ class EvictionTest {
 
     @BeforeEach
     void start() throws Exception {
-        servers = NodeAndRedis.start(folder);
+        servers = NodeAndRedis.startNewest(folder);
         ours = servers.ours;
     }
 
