@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /// its replies cannot hold up the others for long.
 ///
 /// Measuring all clients in every turn would cost too much. Instead, the bytes by which they may have grown are added up. They
-/// are measured only when the last result plus that growth could be above a limit, and at each tick if `maxmemory` is set.
+/// are measured only when the last result plus that growth could be above a limit, and, if `maxmemory` is set, at each tick and after much growth.
 ///
 /// What clients keep in the Java heap is charged to their accounts and counts too. As a backstop for what is not charged, the largest clients
 /// are disconnected when the heap is nearly full.
@@ -60,6 +60,11 @@ public final class ClientMemory {
     /// Closing a client that takes less would not help a full heap.
     private static final int SMALL_CLIENT_BYTES = 1024;
 
+    /// Clients may grow unmeasured by this part of `maxmemory`, or by [#UNMEASURED_BYTES_MIN] if that is more.
+    private static final int UNMEASURED_PART = 32;
+
+    private static final long UNMEASURED_BYTES_MIN = 1 << 20;
+
     private final HeapAccount heap;
     private final HeapWatch heapWatch = new HeapWatch();
     private long unwatchedBytes;
@@ -76,6 +81,12 @@ public final class ClientMemory {
     private long limitBytes;
     private long measuredBytes;
     private long grownBytes;
+
+    /// How many clients there were at the last measurement.
+    private int measuredClients;
+
+    /// The clients are measured again when they may have grown by so much, so that `maxmemory` sees it before the next tick.
+    private long grownBytesMax;
 
     /// Whether there seemed to be no room for a reply since the last tick. All clients were measured
     /// then, which is not repeated before the next tick.
@@ -107,6 +118,11 @@ public final class ClientMemory {
                         settings.get(Directives.MAX_MEMORY_CLIENTS),
                         settings.get(Directives.MAX_MEMORY));
         limitBytes = wanted == ClientLimit.NONE ? bytesMax : Math.min(wanted, bytesMax);
+        long maxMemory = settings.get(Directives.MAX_MEMORY);
+        grownBytesMax =
+                maxMemory == 0
+                        ? Long.MAX_VALUE
+                        : Math.max(UNMEASURED_BYTES_MIN, maxMemory / UNMEASURED_PART);
     }
 
     /// Returns if the replies of one client may take so many bytes.
@@ -160,8 +176,21 @@ public final class ClientMemory {
             }
         }
         measuredBytes = sum;
+        measuredClients = registry.count();
         grownBytes = 0;
         return sum;
+    }
+
+    /// {@return the result of the last measurement}
+    public long measuredBytes() {
+        return measuredBytes;
+    }
+
+    /// Measures again if clients have disconnected, because their memory is free.
+    public void forgetClosed() {
+        if (registry.count() < measuredClients) {
+            measure();
+        }
     }
 
     /// Disconnects the largest clients until the others are within the limit. Called at the end of each turn.
@@ -171,6 +200,9 @@ public final class ClientMemory {
         if (unwatchedBytes >= UNWATCHED_BYTES) {
             unwatchedBytes = 0;
             protectHeap();
+        }
+        if (grownBytes > grownBytesMax) {
+            measure();
         }
         if (measuredBytes + grownBytes <= limitBytes || measure() <= limitBytes) {
             return;

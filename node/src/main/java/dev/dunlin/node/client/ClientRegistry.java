@@ -98,6 +98,10 @@ public final class ClientRegistry {
         return Collections.unmodifiableCollection(clients.values());
     }
 
+    int count() {
+        return clients.size();
+    }
+
     /// Called when the node has stopped being a primary. Clients blocked on a command that only a primary
     /// can complete get an error and are disconnected. Those that follow redirections are sent to the new primary, or go on waiting
     /// for what they may read here.

@@ -46,7 +46,7 @@ public final class MemoryLimit {
     /// fragmentation. A full region stops the node.
     private static final int RESERVED_PART = 32;
 
-    /// The part of `maxmemory` that migrated keys leave free, because clients' buffers are measured only at each tick.
+    /// The part of `maxmemory` that migrated keys leave free, because clients' buffers are measured only from time to time.
     private static final int MIGRATION_MARGIN_PART = 32;
 
     private static final Setting<?>[] SETTINGS = {
@@ -79,10 +79,7 @@ public final class MemoryLimit {
     private long limitBytes;
     private long timeLimitNs;
 
-    /// Memory in use outside the keyspace, as of the last tick.
-    private long otherBytes;
-
-    /// The log's share of [#otherBytes].
+    /// What the log counts for, as of the last tick.
     private long logBytes;
 
     private boolean evicting;
@@ -151,7 +148,7 @@ public final class MemoryLimit {
 
     /// {@return the bytes that count towards the limit}
     private long usedBytes() {
-        return keyspace.usedBytes() - keyspace.keptBytes() + otherBytes;
+        return keyspace.usedBytes() - keyspace.keptBytes() + logBytes + clients.measuredBytes();
     }
 
     private boolean isOver() {
@@ -161,7 +158,7 @@ public final class MemoryLimit {
     private void measureOthers() {
         if (limitBytes > 0) {
             logBytes = Math.min(log.memoryBytes(), log.backlogBytes());
-            otherBytes = logBytes + clients.measure();
+            clients.measure();
         }
     }
 
@@ -199,6 +196,7 @@ public final class MemoryLimit {
             }
             return true;
         }
+        clients.forgetClosed();
         return !mayEvict.getAsBoolean() || evictUntilItFits();
     }
 
