@@ -125,7 +125,7 @@ public final class PsyncHandshake {
     private final Identity identity;
     private final Optional<NodeId> primaryId;
     private final PsyncRequest request;
-    private final long timeoutMs;
+    private long timeoutMs;
     private final ArrayDeque<Expected> expected = new ArrayDeque<>();
     private State state = State.AWAIT_CONNECTION;
     private long lastHeardMs;
@@ -150,6 +150,11 @@ public final class PsyncHandshake {
     /// Tells the primary who this node is in lossless mode. Call this before the first event.
     void introduce(@Nullable ReplicaIdentity asMember) {
         member = asMember;
+    }
+
+    /// Applies a new value of `repl-timeout` to the current wait.
+    void timeout(long newTimeoutMs) {
+        timeoutMs = newTimeoutMs;
     }
 
     /// {@return whether the handshake is over, with or without a sync}

@@ -232,8 +232,9 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     }
 
     /// Passes the current time to the handshake, because it checks its own timeout.
-    void tick(long steadyMs) {
+    void tick(long steadyMs, long timeoutMs) {
         if (!handshake.done()) {
+            handshake.timeout(timeoutMs);
             act(handshake.step(new PsyncHandshake.Event.Tick(steadyMs)));
         }
     }

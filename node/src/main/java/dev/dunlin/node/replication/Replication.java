@@ -688,7 +688,7 @@ public final class Replication implements AutoCloseable {
     public void tick(long steadyMs) {
         ReplicaLink current = link;
         if (current != null) {
-            current.tick(steadyMs);
+            current.tick(steadyMs, config.timeoutMs());
         }
         if (linkState() == LinkState.CONNECTED) {
             backoff.linkStillUp(steadyMs);
