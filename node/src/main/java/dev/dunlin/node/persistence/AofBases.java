@@ -100,6 +100,10 @@ public final class AofBases {
     SnapshotJob begin(Consumer<Result> onEnd) {
         int port = settings.get(Directives.PORT);
         boolean rdb = settings.get(Directives.AOF_USE_RDB_PREAMBLE);
+        String annotation =
+                settings.get(Directives.AOF_TIMESTAMP_ENABLED)
+                        ? "#TS:" + loop.unixMs() / 1000 + "\r\n"
+                        : "";
         Path directory = Path.of(settings.get(Directives.DIR));
         var target =
                 new SnapshotTarget(
@@ -133,6 +137,7 @@ public final class AofBases {
                                 convert(
                                         target.file(),
                                         directory.resolve("temp-rewriteaof-text-" + port + ".aof"),
+                                        annotation,
                                         onEnd);
                         case SnapshotJob.Outcome.Done _ ->
                                 onEnd.accept(new Result.Made(target.file(), true));
@@ -144,12 +149,12 @@ public final class AofBases {
                 });
     }
 
-    private void convert(Path rdb, Path text, Consumer<Result> onEnd) {
+    private void convert(Path rdb, Path text, String annotation, Consumer<Result> onEnd) {
         try {
             background.execute(() -> {
                 Result result;
                 try {
-                    BaseText.convert(rdb, text, keyspace.databases());
+                    BaseText.convert(rdb, text, keyspace.databases(), annotation);
                     result = new Result.Made(text, false);
                 } catch (IOException e) {
                     result = new Result.Failed(String.valueOf(e.getMessage()));

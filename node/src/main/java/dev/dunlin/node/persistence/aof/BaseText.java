@@ -2,6 +2,7 @@
 package dev.dunlin.node.persistence.aof;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.rdb.DumpPayload;
@@ -44,7 +45,10 @@ public final class BaseText {
     }
 
     /// Writes the commands to `text`, and makes the file durable.
-    public static void convert(Path rdb, Path text, int databases) throws IOException {
+    ///
+    /// @param annotation the first line with its end, or empty
+    public static void convert(Path rdb, Path text, int databases, String annotation)
+            throws IOException {
         try (InputStream input = Files.newInputStream(rdb);
                 FileChannel file =
                         FileChannel.open(
@@ -53,6 +57,7 @@ public final class BaseText {
                                 StandardOpenOption.TRUNCATE_EXISTING,
                                 StandardOpenOption.WRITE)) {
             var out = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
+            out.write(annotation.getBytes(US_ASCII));
             var limits = new RdbLimits(RdbLimits.STRING_BYTES_MAX, databases, true);
             try (var reader = new RdbReader(RdbSource.of(input, Files.size(rdb)), limits)) {
                 new BaseText(rdb, out).write(reader);
