@@ -149,6 +149,10 @@ public final class Node implements AutoCloseable {
 
     private void started() {
         parts.loadProgress.started();
+        // Test harnesses and containers wait for the words that Redis logs.
+        LOG.info(
+                "PID: {} Server initialized. Ready to accept connections",
+                ProcessHandle.current().pid());
         LOG.info(
                 "ready port={} transport={} cluster={}",
                 parts.server.port(),

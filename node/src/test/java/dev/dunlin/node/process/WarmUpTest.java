@@ -46,6 +46,7 @@ class WarmUpTest {
             assertThat(temporary).isEmptyDirectory();
             assertThat(node.output())
                     .containsOnlyOnce("ready port")
+                    .containsOnlyOnce("Server initialized. Ready to accept connections")
                     .doesNotContain("ERROR", "dunlin-warm-up", "state=ok");
             assertThat(node.ask("INFO", "everything")).doesNotContain("cmdstat_set", "db0:");
             if (cluster.equals("no")) {
