@@ -113,13 +113,18 @@ final class AcceptedDirectives {
         var damage = new Topic("a damaged append-only file is repaired with `dunlin-node check-aof --fix`");
         damage.mutable("aof-load-corrupt-tail-max-size", longInteger(0, LONG_MAX), 0L);
 
+        var tests = new Topic("only the test suites of Redis and Valkey set it, to slow down or check their own code");
+        tests.mutable("rdb-key-save-delay", integer(Integer.MIN_VALUE, MAX), 0);
+        tests.mutable("key-load-delay", integer(Integer.MIN_VALUE, MAX), 0);
+        tests.mutable("enable-debug-assert", yesNo(), false);
+
         var announced = new Topic("all clients are told the same address, so only the default is accepted");
         String instead = "all clients are told the same; use cluster-announce-ip and cluster-announce-port";
         announced.mutable("cluster-announce-client-ipv4", SpecialTypes.only(text(), "", instead), "");
         announced.mutable("cluster-announce-client-ipv6", SpecialTypes.only(text(), "", instead), "");
         announced.mutable("cluster-announce-client-port", SpecialTypes.only(integer(0, 65535), 0, instead), 0);
 
-        List<Topic> others = List.of(forks, pinning, ticks, cores, freeing, slices, secrets, order, versions, checks, disk, lists, replication, cluster, missing, slowlog, damage, announced);
+        List<Topic> others = List.of(forks, pinning, ticks, cores, freeing, slices, secrets, order, versions, checks, disk, lists, replication, cluster, missing, slowlog, damage, tests, announced);
         return Stream.of(others, AccessDirectives.reasons(), NetworkDirectives.reasons(), ProcessDirectives.reasons()).flatMap(List::stream).toList();
     }
     // spotless:on

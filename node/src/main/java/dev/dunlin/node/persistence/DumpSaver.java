@@ -159,6 +159,16 @@ public final class DumpSaver implements Persistence {
     }
 
     @Override
+    public boolean cancelBackgroundSave() {
+        boolean awaited = !waiting.isEmpty() || (saving != null && !saving.ends.isEmpty());
+        if (!isSaving() || awaited) {
+            return false;
+        }
+        cancelSave();
+        return true;
+    }
+
+    @Override
     public Start save(Consumer<Boolean> onEnd) {
         if (isSaving() || snapshots.use() == Snapshots.Use.SYNC) {
             return Start.SAVE_IN_PROGRESS;

@@ -452,6 +452,11 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
         public void scheduleSave() {}
 
         @Override
+        public boolean cancelBackgroundSave() {
+            return false;
+        }
+
+        @Override
         public Start save(Consumer<Boolean> onEnd) {
             return Start.SAVE_IN_PROGRESS;
         }

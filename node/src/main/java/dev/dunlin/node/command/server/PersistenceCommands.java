@@ -30,6 +30,9 @@ public final class PersistenceCommands {
                     "ERR Another child process is active (AOF?): can't BGSAVE right now. Use BGSAVE"
                             + " SCHEDULE in order to schedule a BGSAVE whenever possible.");
 
+    private static final RespError NO_SAVE =
+            RespError.of("ERR Background saving is currently not in progress or scheduled");
+
     private PersistenceCommands() {}
 
     /// {@return the family's rows, fresh for each node because a row counts its calls}
@@ -49,6 +52,11 @@ public final class PersistenceCommands {
     }
 
     private static void bgsave(CommandContext ctx, Args args, ReplyWriter reply) {
+        if (args.count() == 2 && args.is(1, "cancel")) {
+            CommandException.check(ctx.services().persistence().cancelBackgroundSave(), NO_SAVE);
+            reply.simple("Background saving cancelled");
+            return;
+        }
         boolean mayWait = false;
         if (args.count() > 1) {
             if (args.count() > 2 || !args.is(1, "schedule")) {

@@ -9,6 +9,7 @@ import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.NO_MULTI;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
+import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -30,8 +31,11 @@ public final class ShutdownCommands {
 
     private static final RespError NO_CLUSTER =
             RespError.of("ERR SHUTDOWN FAILOVER is only supported in cluster mode.");
+    private static final RespError NOT_SAFE =
+            RespError.of(
+                    "ERR Errors trying to SHUTDOWN. This node is a primary with slots; leave out SAFE, or add FORCE.");
     private static final Set<String> OPTIONS =
-            Set.of("save", "nosave", "now", "force", "failover", "abort");
+            Set.of("save", "nosave", "now", "force", "failover", "safe", "abort");
 
     private ShutdownCommands() {}
 
@@ -58,6 +62,9 @@ public final class ShutdownCommands {
         if (words.contains("failover") && !ctx.services().clusterEnabled()) {
             throw new CommandException(NO_CLUSTER);
         }
+        if (words.contains("safe") && !words.contains("force") && ownsSlots(ctx)) {
+            throw new CommandException(NOT_SAFE);
+        }
         Shutdown shutdown = ctx.services().shutdown();
         if (abort) {
             if (!shutdown.abort()) {
@@ -77,5 +84,10 @@ public final class ShutdownCommands {
         } else {
             shutdown.begin(client, Shutdown.Manner.of(words), ctx.steadyMs());
         }
+    }
+
+    private static boolean ownsSlots(CommandContext ctx) {
+        ClusterMember member = ctx.services().cluster();
+        return member != null && !member.view().me().slots().isEmpty();
     }
 }

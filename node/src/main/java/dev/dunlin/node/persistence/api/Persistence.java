@@ -28,6 +28,11 @@ public interface Persistence {
     /// BGSAVE within a transaction: saves when the transaction has ended.
     void scheduleSave();
 
+    /// BGSAVE CANCEL: cancels a background save, whether it runs or is scheduled. A save that a client or a shutdown waits for goes on.
+    ///
+    /// @return whether there was one to cancel
+    boolean cancelBackgroundSave();
+
     /// SAVE: same as BGSAVE, but the caller is notified of the end.
     ///
     /// @param onEnd called after the running command with whether the save succeeded, but only if the answer is [Start#STARTED]
