@@ -40,7 +40,7 @@ class AclDifferentialTest {
 
     @BeforeEach
     void start() throws Exception {
-        both = NodeAndRedis.start(folder);
+        both = NodeAndRedis.startNewest(folder);
         peer = Peer.of(both.theirs);
     }
 

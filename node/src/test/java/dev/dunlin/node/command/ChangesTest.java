@@ -2,7 +2,6 @@
 package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.testkit.Seeds;
@@ -39,12 +38,10 @@ class ChangesTest {
             mode = EnumSource.Mode.EXCLUDE)
     void givenRandomCommands_whenTheyRunOnBothServers_thenTheyCountForAsManyChanges(
             CommandGenerator family, @TempDir Path folder) throws IOException {
-        assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
+
         var random = new Random(SEED);
         Map<String, String> differences = new TreeMap<>();
-        try (var redis =
-                        ReferenceServer.start(
-                                folder, "--databases", "" + CommandHarness.DATABASES);
+        try (var redis = Judge.startNewest(folder, "--databases", "" + CommandHarness.DATABASES);
                 var theirs = new RespConnection(redis.port());
                 var ours = new CommandHarness(false)) {
             Client client = ours.client();

@@ -27,7 +27,7 @@ class CompatibilityTest {
             Map.ofEntries(
                     Map.entry(
                             "debug",
-                            "what tests need: `DIGEST`, `DIGEST-VALUE`, `OBJECT`, `SLEEP`, `SET-ACTIVE-EXPIRE`, `ERROR`, `RELOAD`, `LOADAOF`, `LOG`, `PANIC`, `ASSERT`, `PROTOCOL`, and [`POPULATE`](limits.md#debug-populate)"),
+                            "what tests need: `DIGEST`, `DIGEST-VALUE`, `OBJECT`, `SLEEP`, `SET-ACTIVE-EXPIRE`, `ERROR`, `RELOAD`, `LOADAOF`, `LOG`, `PANIC`, `ASSERT`, `PROTOCOL`, and [`POPULATE`](limits.md#debug-populate); subcommands that tune or show the internals of Redis are missing, such as `QUICKLIST-PACKED-THRESHOLD`, `LISTPACK`, `PAUSE-CRON`, `REPLICATE`, `AOF-FLUSH-SLEEP` and `SET-DISABLE-DENY-SCRIPTS`"),
                     Map.entry(
                             "eval",
                             "`redis.set_repl` accepts only `redis.REPL_ALL`; `redis.breakpoint` and `redis.debug` do nothing; `server` is the same table as `redis`, without Valkey's version constants; in a transaction, a script without keys may use another slot than the transaction"),
@@ -54,7 +54,7 @@ class CompatibilityTest {
                             "keys are cut at 1,024 bytes; `hotkeys-cmd-cpu-time` in INFO is always 0"),
                     Map.entry(
                             "info",
-                            "above 4,096 keys, `keysizes` shows the last background scan; see [key sizes](monitoring.md#key-sizes)"),
+                            "above 4,096 keys, `keysizes` shows the last background scan; see [key sizes](monitoring.md#key-sizes); the section `Threads` and some counters of Redis 8, such as `slowlog_commands_count`, are missing"),
                     Map.entry(
                             "subscribe",
                             "allowed above `maxmemory`, where Redis 8.8 answers `OOM`; the same holds for `PSUBSCRIBE` and `SSUBSCRIBE`"),
@@ -85,6 +85,18 @@ class CompatibilityTest {
                     Map.entry(
                             "config|get",
                             "`notify-keyspace-events` shows `n`, `o` and `c` beside `A`; Redis 8.8 hides them, so they are lost when the value is set again"),
+                    Map.entry(
+                            "bitcount",
+                            "the end of the range may be left out, as in Valkey; Redis refuses that"),
+                    Map.entry(
+                            "bgsave",
+                            "`CANCEL` is Valkey's; it has the same reply for a running and a scheduled save; no child process is forked, and the log lines about saves and damaged files are Dunlin's own"),
+                    Map.entry(
+                            "client|list",
+                            "the fields `watch`, `io-thread`, `tot-net-in`, `tot-net-out`, `tot-cmds` and the statistics of Redis 8.8 are missing; `capa` is Valkey's"),
+                    Map.entry(
+                            "sort",
+                            "an empty string and a number with leading spaces count as numbers, as in Redis 7; Redis 8.8 refuses them"),
                     Map.entry(
                             "msetex",
                             "the event `expire` comes after `set`, as for `SET`; in Redis 8.8 it comes first"),

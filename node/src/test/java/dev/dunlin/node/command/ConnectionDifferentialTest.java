@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.node.command.docs.CommandRows;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// HELLO, AUTH, CLIENT and the like, sent to a node of ours and to a real redis-server, both with a
+/// HELLO, AUTH, CLIENT and the like, sent to a node of ours and to Redis 8.8, both with a
 /// password: the replies must be equal.
 ///
 /// A failure prints its seed; `-Dseed=N` repeats it. `-Ddifferential.commands=1000000` is the long form.
@@ -44,9 +45,9 @@ class ConnectionDifferentialTest {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
+
         redis =
-                ReferenceServer.start(
+                Judge.startNewest(
                         folder,
                         "--databases",
                         "" + DATABASES,
@@ -131,8 +132,9 @@ class ConnectionDifferentialTest {
     /// stranger which commands it has.
     private static boolean isStrange(List<String> command) {
         return switch (command.getFirst()) {
-            case "MULTI" -> peer.isValkey() || peer.redis() >= 800;
+            case "MULTI" -> peer.isValkey() || (peer.redis() >= 800 && peer.redis() < 808);
             case "NOSUCH" -> peer.isValkey();
+            case "ACL" -> command.contains("CAT") && !CommandRows.CATEGORIES.contains("array");
             default -> false;
         };
     }
@@ -213,7 +215,7 @@ class ConnectionDifferentialTest {
             case 4 -> List.of("MULTI");
             case 5 -> List.of("EXEC");
             case 6 -> List.of("RESET");
-            case 7 -> List.of("NOSUCH");
+            case 7 -> List.of("NOSUCH", "x");
             case 8 -> List.of("HELLO", "" + (2 + random.nextInt(2)), "NOSUCH");
             default -> List.of("PING", "" + random.nextInt(100));
         };
@@ -258,12 +260,13 @@ class ConnectionDifferentialTest {
     }
 
     @Test
-    void givenHelp_whenAsked_thenOnlyTheLinesOfNewerSubcommandsAreMore() throws IOException {
-        assumeTrue(peer.redis() < 702, "later servers have other texts");
-        try (var ours = new RespConnection(node.port());
-                var theirs = new RespConnection(redis.port())) {
+    void givenHelp_whenAsked_thenOnlyTheLinesOfNewerSubcommandsAreMore(@TempDir Path oldFolder)
+            throws IOException {
+        // Later servers have other texts.
+        try (ReferenceServer old = Judge.REDIS_7_0.start(oldFolder);
+                var ours = new RespConnection(node.port());
+                var theirs = new RespConnection(old.port())) {
             ours.call("AUTH", ConnectionGenerator.PASSWORD);
-            theirs.call("AUTH", ConnectionGenerator.PASSWORD);
 
             List<Reply> more = new ArrayList<>(ours.call("CLIENT", "HELP").elements());
             List<Reply> less = theirs.call("CLIENT", "HELP").elements();

@@ -2,7 +2,6 @@
 package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.config.Directives;
@@ -39,8 +38,8 @@ class KeyWaitTest {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
-        redis = ReferenceServer.start(folder);
+
+        redis = Judge.startNewest(folder);
         var settings = new Settings();
         settings.set(Directives.PORT, Ports.free());
         settings.set(Directives.BIND, List.of("127.0.0.1"));
@@ -91,7 +90,7 @@ class KeyWaitTest {
                 "a BLPOP k 0 ... / c CLIENT UNBLOCK $a ERROR / a / a BLMOVE k l LEFT LEFT 0 ... / c CLIENT UNBLOCK $a TIMEOUT / a",
                 "a BLPOP k 0 ... / b BLPOP k 0 ... / a ! / c RPUSH k 1 / b / c EXISTS k",
                 "a BLPOP k k 0 ... / c RPUSH k 1 2 / a / c LRANGE k 0 -1",
-                "a BLPOP k 0 ... / c EVALNOSUCH / c RPUSH k 1 / a",
+                "a BLPOP k 0 ... / c EVALNOSUCH x / c RPUSH k 1 / a",
                 "a SELECT 2 / a BLPOP k 0 ... / c RPUSH k 0 / c SELECT 2 / c RPUSH k 1 / a",
                 "a BLPOP k 0 ... / b BLPOP k 0 ... / c FLUSHALL / c RPUSH k 1 / a / c RPUSH k 2 / b",
                 "a CLIENT REPLY SKIP ~ / a BLPOP k 0 ... / c RPUSH k 1 / a PING",

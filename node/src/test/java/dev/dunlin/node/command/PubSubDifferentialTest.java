@@ -2,7 +2,6 @@
 package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The same subscriptions and messages on a node of ours and on a real redis-server: each client must receive the same bytes.
+/// The same subscriptions and messages on a node of ours and on Redis 8.8: each client must receive the same bytes.
 ///
 /// A failure prints its seed; `-Dseed=N` repeats it. `-Ddifferential.commands=1000000` is the long form.
 @Tag("long-run")
@@ -35,8 +34,8 @@ class PubSubDifferentialTest {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
-        redis = ReferenceServer.start(folder);
+
+        redis = Judge.startNewest(folder);
         node = TestNodes.start(folder);
     }
 

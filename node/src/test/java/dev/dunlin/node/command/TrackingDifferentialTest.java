@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Runs random commands here and on redis-server, with clients on each that use CLIENT TRACKING in all modes, and compares what these
+/// Runs random commands here and on Redis 8.8, with clients on each that use CLIENT TRACKING in all modes, and compares what these
 /// clients hear.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TrackingDifferentialTest {
@@ -34,7 +34,7 @@ class TrackingDifferentialTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        both = NodeAndRedis.start(folder);
+        both = NodeAndRedis.startNewest(folder);
         repliesLast = Peer.of(both.theirs).redis() >= 800;
         // With save points, FLUSHALL replies only when it has saved.
         both.ours.call("CONFIG", "SET", "save", "");
