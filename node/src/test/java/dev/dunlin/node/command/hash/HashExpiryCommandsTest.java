@@ -224,7 +224,8 @@ class HashExpiryCommandsTest {
                 .containsExactly("0: HSET h a 2 y 2", "0: HPEXPIREAT h " + at + " FIELDS 1 a");
         assertThat(logOf("HSETEX h FIELDS 1 a 3")).containsExactly("0: HSET h a 3");
         assertThat(said("HTTL h FIELDS 1 a")).isEqualTo("-1");
-        assertThat(logOf("HSETEX h PXAT 1 FIELDS 2 a 3 none 4")).containsExactly("0: HDEL h a");
+        assertThat(logOf("HSETEX h PXAT 1 FIELDS 2 a 3 none 4"))
+                .containsExactly("0: HDEL h a none");
         call("HSET", "h", "f", "1.5");
         said("HEXPIRE h 10 FIELDS 1 f");
         assertThat(logOf("HINCRBYFLOAT h f 1"))
