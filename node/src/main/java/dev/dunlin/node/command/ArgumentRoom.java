@@ -66,15 +66,24 @@ final class ArgumentRoom {
         }
     }
 
+    /// Requires room for the fields that subkey notifications copy, beside the copies for the log.
+    static void requireForSubkeys(Command command, Args args) {
+        if (command.has(Flag.WRITE) && command.categories().contains("hash")) {
+            HeapRoom.require(UNCHECKED_BYTES + 2 * bytesOfOneCopy(args));
+        }
+    }
+
+    private static long bytesOfOneCopy(Args args) {
+        return IntStream.range(0, args.count())
+                .mapToLong(i -> (long) HeapRoom.ELEMENT_BYTES + args.bytes(i))
+                .sum();
+    }
+
     private static void requireForLongWrite(Command command, Args args, boolean logged) {
         command.forEachKey(args, key -> HeapRoom.require((long) KEY_COPIES * args.bytes(key)));
         boolean setWithOptions = command.name().equals("set") && args.count() > 3;
         if (logged && (setWithOptions || REWRITTEN.contains(command.name()))) {
-            HeapRoom.require(
-                    UNCHECKED_BYTES
-                            + IntStream.range(0, args.count())
-                                    .mapToLong(i -> (long) HeapRoom.ELEMENT_BYTES + args.bytes(i))
-                                    .sum());
+            HeapRoom.require(UNCHECKED_BYTES + bytesOfOneCopy(args));
         }
     }
 }

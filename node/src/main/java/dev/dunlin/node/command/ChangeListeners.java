@@ -234,6 +234,10 @@ public final class ChangeListeners {
         }
     }
 
+    boolean copiesSubkeys() {
+        return events.tellsSubkeys();
+    }
+
     /// The running command has looked up a key to change it. If its event replaces the whole value,
     /// `overwritten` and `type_changed` follow from this, without any code in the handler.
     void lookedUp(int argument, int ref) {

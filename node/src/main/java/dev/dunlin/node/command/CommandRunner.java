@@ -455,6 +455,9 @@ public final class CommandRunner {
             CommandException.check(
                     !heapOverfull && !(remembersKeys && ctx.replicaKeys().isFull()), HeapRoom.FULL);
             ArgumentRoom.require(command, args, logged, remembersKeys);
+            if (ctx.listeners().copiesSubkeys()) {
+                ArgumentRoom.requireForSubkeys(command, args);
+            }
         }
     }
 

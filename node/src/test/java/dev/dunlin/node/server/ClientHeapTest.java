@@ -68,6 +68,23 @@ class ClientHeapTest {
     }
 
     @Test
+    void givenSubkeyNotifications_whenTheFieldsDoNotFitIntoTheHeap_thenNothingIsWritten() {
+        node.ask("CONFIG", "SET", "notify-keyspace-events", "Th");
+        try (var writer = new RawConnection(node.port())) {
+            Stream<String> pairs =
+                    IntStream.range(0, 50)
+                            .boxed()
+                            .flatMap(i -> Stream.of(i + "f".repeat(1 << 20), "v"));
+            assertThat(
+                            writer.call(
+                                    Stream.concat(Stream.of("HSET", "h"), pairs)
+                                            .toArray(String[]::new)))
+                    .contains("Java heap");
+            assertThat(writer.call("EXISTS", "h")).isEqualTo(":0");
+        }
+    }
+
+    @Test
     void givenNotifications_whenOneCommandChangesVeryManyKeys_thenTheSubscriberGetsEachInOrder() {
         node.ask("CONFIG", "SET", "notify-keyspace-events", "EA");
         try (var subscriber = new RawConnection(node.port());

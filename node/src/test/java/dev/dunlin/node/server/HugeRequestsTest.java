@@ -126,7 +126,7 @@ class HugeRequestsTest {
                                 "--cluster-enabled",
                                 "no",
                                 "--notify-keyspace-events",
-                                "KEA",
+                                "KEAocSTIV",
                                 "--enable-debug-command",
                                 "yes",
                                 "--maxmemory",
