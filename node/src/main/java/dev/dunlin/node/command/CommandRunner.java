@@ -193,22 +193,20 @@ public final class CommandRunner {
         }
         if (refusal == null && command != null) {
             if (!command.acceptsArity(args.count())) {
-                refusal = RespError.wrongArity(command.name());
+                refusal = command.wrongArity();
             } else {
                 Command judged = forGuards(client, command, args);
                 if (!willBeQueued(client, command) && guards.mustWait(ctx, client, judged, args)) {
                     return false;
                 }
                 refusal = guards.refusal(ctx, client, judged, args);
+                // The checks may have evicted a key that this client has cached.
+                writeInvalidations(client, reply);
             }
         }
         Transaction transaction = client.transaction();
         if (refusal == null && command != null && transaction.isOpen()) {
-            // The handlers of MULTI and WATCH refuse to run
-            // here, because their error does not break EXEC.
-            boolean allowed =
-                    TransactionCommands.runsInsideMulti(command) || !command.has(Flag.NO_MULTI);
-            refusal = allowed ? null : RespError.NOT_IN_MULTI;
+            refusal = command.has(Flag.NO_MULTI) ? RespError.NOT_IN_MULTI : null;
         }
         if (refusal != null) {
             refuse(client, command, refusal, reply);
@@ -242,16 +240,23 @@ public final class CommandRunner {
         if (tracker != null && !transaction.isOpen() && !ready.name().startsWith("client")) {
             tracker.commandEnded();
         }
-        if (tracker != null && !client.isScript() && tracker.writeWaiting(reply)) {
-            keepWritten(reply);
-        }
+        writeInvalidations(client, reply);
         if (client.asking() && !ready.name().equals("asking") && !transaction.isOpen()) {
             client.asking(false);
         }
         if (ctx.listeners().blockedKeys().hasReady() && !inTransaction) {
-            ctx.listeners().blockedKeys().serve(ctx, this, unixMs);
+            // A key may have expired during a long transaction or script.
+            long nowMs = Math.max(unixMs, ctx.services().exactTime().toEpochMilli());
+            ctx.listeners().blockedKeys().serve(ctx, this, nowMs);
         }
         return true;
+    }
+
+    private void writeInvalidations(Client client, ReplyWriter reply) {
+        Tracker tracker = client.tracker();
+        if (tracker != null && !client.isScript() && tracker.writeWaiting(reply)) {
+            keepWritten(reply);
+        }
     }
 
     /// A script with flags passes the same checks as a command with those flags, before it starts.
@@ -323,6 +328,7 @@ public final class CommandRunner {
     void retry(Client client, Command command, Args args, ReplyWriter reply) {
         RespError refusal = guards.refusal(ctx, client, command, args);
         if (refusal != null) {
+            countRefusedWait(command, refusal);
             reply.error(refusal);
             return;
         }
@@ -347,11 +353,18 @@ public final class CommandRunner {
                             unixMs,
                             (client, command, args) -> {
                                 RespError refusal = guards.refusal(ctx, client, command, args);
-                                return refusal != null && END_A_WAIT.contains(refusal.prefix())
-                                        ? refusal
-                                        : null;
+                                if (refusal == null || !END_A_WAIT.contains(refusal.prefix())) {
+                                    return null;
+                                }
+                                countRefusedWait(command, refusal);
+                                return refusal;
                             });
         }
+    }
+
+    private void countRefusedWait(Command command, RespError refusal) {
+        command.countRejectedAfterWait();
+        ctx.services().stats().countError(refusal);
     }
 
     /// Runs a command that has passed all checks and logs what it changed.
@@ -442,6 +455,9 @@ public final class CommandRunner {
             CommandException.check(
                     !heapOverfull && !(remembersKeys && ctx.replicaKeys().isFull()), HeapRoom.FULL);
             ArgumentRoom.require(command, args, logged, remembersKeys);
+            if (ctx.listeners().copiesSubkeys()) {
+                ArgumentRoom.requireForSubkeys(command, args);
+            }
         }
     }
 

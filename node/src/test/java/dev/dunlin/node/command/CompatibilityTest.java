@@ -20,15 +20,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Keeps docs/compatibility.md up to date, which lists the commands of Redis that a node has. See [GeneratedPage].
 class CompatibilityTest {
-    private static final String MISSING_OPTIONS =
-            "`XADD IDMP` and `IDMPAUTO`; `XREADGROUP CLAIM`; the letters `ocaSTIV` of `notify-keyspace-events`; `INFO keysizes`";
+    private static final String MISSING_OPTIONS = "`XADD IDMP` and `IDMPAUTO`; `XREADGROUP CLAIM`";
 
     /// What a command does differently from Redis, and why.
     private static final Map<String, String> NOTES =
             Map.ofEntries(
                     Map.entry(
                             "debug",
-                            "what tests need: `DIGEST`, `DIGEST-VALUE`, `OBJECT`, `SLEEP`, `SET-ACTIVE-EXPIRE`, `ERROR`, `RELOAD`, `LOADAOF`, `LOG`, `PANIC`, `ASSERT`, `PROTOCOL`, and [`POPULATE`](limits.md#debug-populate)"),
+                            "what tests need: `DIGEST`, `DIGEST-VALUE`, `OBJECT`, `SLEEP`, `SET-ACTIVE-EXPIRE`, `ERROR`, `RELOAD`, `LOADAOF`, `LOG`, `PANIC`, `ASSERT`, `PROTOCOL`, and [`POPULATE`](limits.md#debug-populate); subcommands that tune or show the internals of Redis are missing, such as `QUICKLIST-PACKED-THRESHOLD`, `LISTPACK`, `PAUSE-CRON`, `REPLICATE`, `AOF-FLUSH-SLEEP` and `SET-DISABLE-DENY-SCRIPTS`"),
                     Map.entry(
                             "eval",
                             "`redis.set_repl` accepts only `redis.REPL_ALL`; `redis.breakpoint` and `redis.debug` do nothing; `server` is the same table as `redis`, without Valkey's version constants; in a transaction, a script without keys may use another slot than the transaction"),
@@ -52,7 +51,13 @@ class CompatibilityTest {
                             "`memory-bytes` is estimated from a sample of keys, and can be turned on at run time; bytes sent to replicas are not counted"),
                     Map.entry(
                             "hotkeys",
-                            "keys are cut at 1,024 bytes; INFO has no `Hotkeys` section"),
+                            "keys are cut at 1,024 bytes; `hotkeys-cmd-cpu-time` in INFO is always 0"),
+                    Map.entry(
+                            "info",
+                            "above 4,096 keys, `keysizes` shows the last background scan; see [key sizes](monitoring.md#key-sizes); the section `Threads` and some counters of Redis 8, such as `slowlog_commands_count`, are missing"),
+                    Map.entry(
+                            "subscribe",
+                            "allowed above `maxmemory`, where Redis 8.8 answers `OOM`; the same holds for `PSUBSCRIBE` and `SSUBSCRIBE`"),
                     Map.entry(
                             "storedconfig",
                             "only in Dunlin; see [stored configuration](operations.md#change-settings-users-and-functions)"),
@@ -77,6 +82,27 @@ class CompatibilityTest {
                     Map.entry(
                             "geosearch",
                             "`BYPOLYGON` is Valkey's; without `ASC`, `DESC` or `COUNT` its places come in another order, and `ANY` can choose others"),
+                    Map.entry(
+                            "config|get",
+                            "`notify-keyspace-events` shows `n`, `o` and `c` beside `A`; Redis 8.8 hides them, so they are lost when the value is set again"),
+                    Map.entry(
+                            "bitcount",
+                            "the end of the range may be left out, as in Valkey; Redis refuses that"),
+                    Map.entry(
+                            "bgsave",
+                            "`CANCEL` is Valkey's; it has the same reply for a running and a scheduled save; no child process is forked, and the log lines about saves and damaged files are Dunlin's own"),
+                    Map.entry(
+                            "client|list",
+                            "the fields `watch`, `io-thread`, `tot-net-in`, `tot-net-out`, `tot-cmds` and the statistics of Redis 8.8 are missing; `capa` is Valkey's"),
+                    Map.entry(
+                            "sort",
+                            "an empty string and a number with leading spaces count as numbers, as in Redis 7; Redis 8.8 refuses them"),
+                    Map.entry(
+                            "msetex",
+                            "the event `expire` comes after `set`, as for `SET`; in Redis 8.8 it comes first"),
+                    Map.entry(
+                            "delex",
+                            "a missing key causes no `keymiss` event; the same holds for `XACKDEL`"),
                     Map.entry("module|list", "lists the built-in features `bf` and `vectorset`"),
                     Map.entry(
                             "function|load",
