@@ -31,7 +31,7 @@ class CompatibilityTest {
                             "what tests need: `DIGEST`, `DIGEST-VALUE`, `OBJECT`, `SLEEP`, `SET-ACTIVE-EXPIRE`, `ERROR`, `RELOAD`, `LOADAOF`, `LOG`, `PANIC`, `ASSERT`, `PROTOCOL`, and [`POPULATE`](limits.md#debug-populate)"),
                     Map.entry(
                             "eval",
-                            "`redis.set_repl` accepts only `redis.REPL_ALL`; `redis.breakpoint` and `redis.debug` do nothing; `server` is the same table as `redis`, without Valkey's version constants; in a transaction, a script without keys may use another slot than the transaction"),
+                            "`redis.set_repl` [replicates more than it is asked to](limits.md#selective-replication) in lossless mode, and on a node with both replicas and an append-only file; `redis.breakpoint` and `redis.debug` do nothing; `server` is the same table as `redis`, without Valkey's version constants; in a transaction, a script without keys may use another slot than the transaction"),
                     Map.entry(
                             "flushall",
                             "`SYNC` and `ASYNC` are the same: keys are gone at once, memory is freed in slices"),

@@ -34,6 +34,7 @@ public final class Effects {
 
     private @Nullable Args form;
     private boolean replaced;
+    private boolean withheld;
     private boolean separate;
     private boolean message;
     private boolean listening;
@@ -50,7 +51,7 @@ public final class Effects {
     /// Logs `command` in place of the command that ran. Further calls add further commands.
     public void instead(byte[]... command) {
         replaced = true;
-        if (listening) {
+        if (listening && !withheld) {
             add(OF_CLIENT, command);
         }
     }
@@ -66,6 +67,13 @@ public final class Effects {
 
     /// Does not log the command that ran, although it has changed something.
     public void none() {
+        replaced = true;
+    }
+
+    /// Keeps the next command out of the log, in any form. What it deletes because of a TTL is still logged, because replicas never
+    /// delete that themselves.
+    public void withhold() {
+        withheld = true;
         replaced = true;
     }
 
@@ -102,7 +110,7 @@ public final class Effects {
     }
 
     public boolean isMessage() {
-        return message;
+        return message && !withheld;
     }
 
     public boolean separate() {
@@ -157,6 +165,7 @@ public final class Effects {
         }
         form = null;
         replaced = false;
+        withheld = false;
         separate = false;
         message = false;
     }

@@ -31,8 +31,6 @@ final class RedisLibrary {
     /// Marks an error that `errorstats` have already.
     static final LuaString COUNTED = LuaString.of("ignore_error_stats_update");
 
-    private static final int REPLICATION_ALL = 3;
-
     private static final int ERROR_BYTES_MAX = 64 * 1024;
 
     /// The log cuts longer messages.
@@ -64,7 +62,8 @@ final class RedisLibrary {
         add(redis, "log", arguments -> log(state, arguments));
         addForCaller(redis, calls, "setresp", arguments -> setProtocol(state, calls, arguments));
         add(redis, "replicate_commands", _ -> true);
-        addForCaller(redis, calls, "set_repl", arguments -> setReplication(state, arguments));
+        addForCaller(
+                redis, calls, "set_repl", arguments -> setReplication(state, calls, arguments));
         addForCaller(
                 redis, calls, "acl_check_cmd", arguments -> checkCommand(state, calls, arguments));
         add(redis, "breakpoint", _ -> false);
@@ -96,11 +95,10 @@ final class RedisLibrary {
         for (int i = 0; i < levels.size(); i++) {
             redis.set(LuaString.of(levels.get(i)), (double) i);
         }
-        redis.set(LuaString.of("REPL_NONE"), 0.0);
-        redis.set(LuaString.of("REPL_AOF"), 1.0);
-        redis.set(LuaString.of("REPL_SLAVE"), 2.0);
-        redis.set(LuaString.of("REPL_REPLICA"), 2.0);
-        redis.set(LuaString.of("REPL_ALL"), (double) REPLICATION_ALL);
+        for (ReplicationTargets targets : ReplicationTargets.values()) {
+            redis.set(LuaString.of("REPL_" + targets), (double) targets.flags);
+        }
+        redis.set(LuaString.of("REPL_SLAVE"), (double) ReplicationTargets.REPLICA.flags);
         redis.set(LuaString.of("REDIS_VERSION"), LuaString.of(Version.REDIS));
         int number = 0;
         for (String part : Version.REDIS.split("\\.", -1)) {
@@ -230,24 +228,22 @@ final class RedisLibrary {
         return LuaFunction.NONE;
     }
 
-    /// There is one log for replicas and the append-only file, so what a script has done is always in both.
-    private static Object setReplication(LuaState state, Arguments arguments) {
+    private static Object setReplication(LuaState state, ScriptCalls calls, Arguments arguments) {
         if (arguments.count() != 1) {
             throw failure("redis.set_repl() requires one argument.", state);
         }
-        double flags = arguments.number(0);
-        if (flags < 0 || flags > REPLICATION_ALL) {
-            throw failure(
-                    "Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.",
-                    state);
+        // As in Redis, what is not a number counts as 0.
+        Double number = LuaNumbers.convert(arguments.get(0));
+        int flags = number == null ? 0 : LuaNumbers.toInt(number);
+        for (ReplicationTargets targets : ReplicationTargets.values()) {
+            if (targets.flags == flags) {
+                calls.replicateTo(targets);
+                return LuaFunction.NONE;
+            }
         }
-        if (flags != REPLICATION_ALL) {
-            throw failure(
-                    "a command always goes to replicas and to the append-only file: only"
-                            + " redis.REPL_ALL is possible",
-                    state);
-        }
-        return LuaFunction.NONE;
+        throw failure(
+                "Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.",
+                state);
     }
 
     private static Object checkCommand(LuaState state, ScriptCalls calls, Arguments arguments) {

@@ -122,6 +122,10 @@ final class ScriptCalls {
         return run != null;
     }
 
+    void replicateTo(ReplicationTargets targets) {
+        Objects.requireNonNull(run).targets = targets;
+    }
+
     Client client() {
         return client;
     }
@@ -182,6 +186,9 @@ final class ScriptCalls {
         CommandRunner runner = ctx.runner();
         client.commandStarted(command, ctx.steadyMs());
         reply.resp3(client.resp3());
+        if (!Objects.requireNonNull(run).targets.needsLog(ctx.services())) {
+            ctx.effects().withhold();
+        }
         long mark = reply.mark();
         boolean dropped;
         reply.beginDroppable(replyBytesMax);

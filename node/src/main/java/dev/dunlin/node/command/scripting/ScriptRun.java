@@ -29,6 +29,8 @@ final class ScriptRun {
 
     boolean killed;
 
+    ReplicationTargets targets = ReplicationTargets.ALL;
+
     /// The slot of the first key that it has declared or used; -1 until then.
     private int slot = -1;
 
