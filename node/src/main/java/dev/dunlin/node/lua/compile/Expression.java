@@ -2,6 +2,7 @@
 package dev.dunlin.node.lua.compile;
 
 import dev.dunlin.node.lua.LuaString;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,19 @@ sealed interface Expression {
             implements Expression {}
 
     record Binary(Operator operator, Expression left, Expression right, int line)
-            implements Expression {}
+            implements Expression {
+        /// {@return all operands of a chain of this operator, which binds to the right} `a .. b .. c` is read as `a .. (b .. c)`.
+        List<Expression> chain() {
+            var operands = new ArrayList<Expression>();
+            Expression rest = this;
+            while (rest instanceof Binary link && link.operator == operator) {
+                operands.add(link.left);
+                rest = link.right;
+            }
+            operands.add(rest);
+            return operands;
+        }
+    }
 
     record Negative(Expression operand, int line) implements Expression {}
 
@@ -47,7 +60,35 @@ sealed interface Expression {
     /// An expression in parentheses, which has exactly one value.
     record Single(Expression inner) implements Expression {}
 
-    record Table(List<Field> fields, int line) implements Expression {}
+    record Table(List<Field> fields, int line) implements Expression {
+        /// How many elements without a key are kept back and then set together, as in Lua: such an element replaces an earlier one with
+        /// the same number as its key.
+        static final int WAITING_MAX = 50;
+
+        /// {@return how many elements without a key have exactly one value} The one after these has all values of a call.
+        int elements() {
+            boolean open =
+                    !fields.isEmpty()
+                            && fields.getLast().key() == null
+                            && fields.getLast().value().hasManyValues();
+            return fields.size() - keys() - (open ? 1 : 0);
+        }
+
+        int keys() {
+            return (int) fields.stream().filter(field -> field.key() != null).count();
+        }
+
+        /// {@return the size rounded up as in Lua, which keeps it in a byte} The order of the elements depends on it.
+        static int sizeHint(int size) {
+            int mantissa = size;
+            int exponent = 0;
+            while (mantissa >= 16) {
+                mantissa = (mantissa + 1) >> 1;
+                exponent++;
+            }
+            return mantissa << exponent;
+        }
+    }
 
     /// An element of a table constructor.
     ///

@@ -23,9 +23,6 @@ final class ExpressionCode {
     /// A constructor with at least this many elements that are all constants is written as one constant.
     private static final int LITERALS_MIN = 32;
 
-    /// How many elements of a table constructor are set together.
-    private static final int WAITING_MAX = 50;
-
     private final CodeBuilder code;
     private final FunctionBody function;
     private final Constants constants;
@@ -142,14 +139,14 @@ final class ExpressionCode {
             }
             case Expression.Index(Expression table, Expression key, int line) -> {
                 push(table);
-                index(pushKey(key), describe(table), line);
+                index(pushKey(key), function.describe(table), line);
             }
             case Expression.Single(Expression inner) -> push(inner);
             case Expression.Function(FunctionBody body) -> closure(body);
-            case Expression.Table(List<Expression.Field> fields, int line) -> table(fields, line);
+            case Expression.Table table -> table(table);
             case Expression.Negative(Expression operand, int line) -> {
                 push(operand);
-                operator("negate", 1, describe(operand), line);
+                operator("negate", 1, function.describe(operand), line);
             }
             case Expression.Binary binary -> binary(binary);
             case Expression.And(Expression left, Expression right) -> either(left, right, false);
@@ -177,7 +174,7 @@ final class ExpressionCode {
             }
             case Expression.Length(Expression operand, int line) -> {
                 push(operand);
-                text(describe(operand));
+                text(function.describe(operand));
                 code.lineNumber(line);
                 code.invokestatic(
                         Names.OPS,
@@ -252,7 +249,7 @@ final class ExpressionCode {
                 push(table);
                 ClassDesc type = pushKey(key);
                 push(value);
-                setIndex(type, describe(table), line);
+                setIndex(type, function.describe(table), line);
             }
             default -> throw new IllegalStateException("not a global variable or an element");
         }
@@ -271,27 +268,6 @@ final class ExpressionCode {
         } else {
             code.loadConstant(text);
         }
-    }
-
-    /// {@return the name of an operand in error messages, null when it has no name}
-    @Nullable String describe(Expression operand) {
-        return switch (operand) {
-            case Expression.Local(Variable variable) ->
-                    (variable.owner == function ? "local '" : "upvalue '") + variable.name + "'";
-            case Expression.Global(LuaString name, int _) -> "global '" + name + "'";
-            case Expression.Index(Expression _, Expression key, int _) ->
-                    "field '" + (key instanceof Expression.Text(LuaString name) ? name : "?") + "'";
-            default -> null;
-        };
-    }
-
-    private @Nullable String describeAll(List<Expression> operands) {
-        var lines = new StringBuilder();
-        for (int i = 0; i < operands.size(); i++) {
-            String line = describe(operands.get(i));
-            lines.append(i == 0 ? "" : "\n").append(line == null ? "" : line);
-        }
-        return lines.length() < operands.size() ? null : lines.toString();
     }
 
     /// Calls an operator with a state and names; its operands are on the stack.
@@ -314,32 +290,19 @@ final class ExpressionCode {
                 operator(
                         binary.operator().name().toLowerCase(java.util.Locale.ROOT),
                         2,
-                        describeAll(List.of(binary.left(), binary.right())),
+                        function.describeAll(List.of(binary.left(), binary.right())),
                         binary.line());
             }
             default -> truth(binary);
         }
     }
 
-    /// Joins a whole chain at once; `a .. b .. c` is read as `a .. (b .. c)`.
+    /// Joins a whole chain at once.
     private void concat(Expression.Binary binary) {
-        var operands = new ArrayList<Expression>();
-        Expression rest = binary;
-        while (rest
-                        instanceof
-                        Expression.Binary(
-                                Expression.Operator operator,
-                                Expression left,
-                                Expression right,
-                                int _)
-                && operator == Expression.Operator.CONCAT) {
-            operands.add(left);
-            rest = right;
-        }
-        operands.add(rest);
+        List<Expression> operands = binary.chain();
         array(operands);
         pushState();
-        text(describeAll(operands));
+        text(function.describeAll(operands));
         code.lineNumber(binary.line());
         code.invokestatic(
                 Names.OPS,
@@ -503,7 +466,7 @@ final class ExpressionCode {
             case Expression.Dots _ -> code.aload(function.parameters.size() + 1);
             case Expression.Call(Expression callee, List<Expression> arguments, int line) -> {
                 push(callee);
-                call(arguments, 0, describe(callee), line);
+                call(arguments, 0, function.describe(callee), line);
             }
             case Expression.MethodCall(
                             Expression object,
@@ -513,7 +476,7 @@ final class ExpressionCode {
                 push(object);
                 code.dup();
                 constants.push(code, name);
-                index(Names.TEXT, describe(object), line);
+                index(Names.TEXT, function.describe(object), line);
                 code.swap();
                 call(arguments, 1, "method '" + name + "'", line);
             }
@@ -595,17 +558,13 @@ final class ExpressionCode {
 
     // Table constructors
 
-    private void table(List<Expression.Field> fields, int line) {
-        boolean open =
-                !fields.isEmpty()
-                        && fields.getLast().key() == null
-                        && fields.getLast().value().hasManyValues();
-        int elements =
-                (int) fields.stream().filter(field -> field.key() == null).count() - (open ? 1 : 0);
-        int others = (int) fields.stream().filter(field -> field.key() != null).count();
+    private void table(Expression.Table table) {
+        List<Expression.Field> fields = table.fields();
+        int line = table.line();
         code.new_(Names.TABLE).dup();
         pushState();
-        code.loadConstant(sizeHint(elements)).loadConstant(sizeHint(others));
+        code.loadConstant(Expression.Table.sizeHint(table.elements()));
+        code.loadConstant(Expression.Table.sizeHint(table.keys()));
         code.lineNumber(line);
         code.invokespecial(
                 Names.TABLE,
@@ -615,13 +574,10 @@ final class ExpressionCode {
             literals(fields);
             return;
         }
-        fill(fields, elements, line);
+        fill(fields, table.elements(), line);
     }
 
-    /// Sets elements with keys at once. The others are kept back and then set together, fifty at a time, as in Lua: an element
-    /// without a key replaces an earlier one with the same number as its key.
-    ///
-    /// @param elements how many elements without a key have exactly one value; the one after these has all values of a call
+    /// Sets elements with keys at once, and the others in groups.
     private void fill(List<Expression.Field> fields, int elements, int line) {
         int used = usedSlots();
         int waiting = 0;
@@ -651,7 +607,7 @@ final class ExpressionCode {
             } else {
                 push(field.value());
                 code.astore(takeSlots(1));
-                if (++waiting == WAITING_MAX) {
+                if (++waiting == Expression.Table.WAITING_MAX) {
                     setWaiting(used, waiting, index);
                     index += waiting;
                     waiting = 0;
@@ -695,16 +651,5 @@ final class ExpressionCode {
         code.dup();
         constants.push(code, pairs);
         code.invokevirtual(Names.TABLE, "setPairs", MethodTypeDesc.of(Names.VOID, Names.OBJECTS));
-    }
-
-    /// {@return the size rounded up as in Lua, which keeps it in a byte} The order of the elements depends on it.
-    private static int sizeHint(int size) {
-        int mantissa = size;
-        int exponent = 0;
-        while (mantissa >= 16) {
-            mantissa = (mantissa + 1) >> 1;
-            exponent++;
-        }
-        return mantissa << exponent;
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.lua.compile;
 
+import dev.dunlin.node.lua.LuaString;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,5 +47,27 @@ final class FunctionBody {
             zero = value;
         }
         return zero;
+    }
+
+    /// {@return the name of an operand in error messages, null when it has no name}
+    @Nullable String describe(Expression operand) {
+        return switch (operand) {
+            case Expression.Local(Variable variable) ->
+                    (variable.owner == this ? "local '" : "upvalue '") + variable.name + "'";
+            case Expression.Global(LuaString name, int _) -> "global '" + name + "'";
+            case Expression.Index(Expression _, Expression key, int _) ->
+                    "field '" + (key instanceof Expression.Text(LuaString name) ? name : "?") + "'";
+            default -> null;
+        };
+    }
+
+    /// {@return the names of several operands, one in each line; null when none has a name}
+    @Nullable String describeAll(List<Expression> operands) {
+        var lines = new StringBuilder();
+        for (int i = 0; i < operands.size(); i++) {
+            String name = describe(operands.get(i));
+            lines.append(i == 0 ? "" : "\n").append(name == null ? "" : name);
+        }
+        return lines.length() < operands.size() ? null : lines.toString();
     }
 }

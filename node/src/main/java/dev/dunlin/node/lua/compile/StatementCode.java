@@ -254,7 +254,7 @@ final class StatementCode {
                 }
                 case Expression.Index(Expression table, Expression _, int _) -> {
                     code.aload(places + 2 * i).aload(places + 2 * i + 1).aload(results + i);
-                    expressions.setIndex(Names.OBJECT, expressions.describe(table), line);
+                    expressions.setIndex(Names.OBJECT, function.describe(table), line);
                 }
                 default -> throw new IllegalStateException("not assignable");
             }
