@@ -20,6 +20,9 @@ import java.util.concurrent.TimeUnit;
 /// A node of ours and a real server, with a client each. Either can become the other's replica. [#close] ends both.
 final class NodeAndRedis implements AutoCloseable {
     private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final String[] DIRECTIVES = {
+        "--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0"
+    };
 
     final RespConnection ours;
     final RespConnection theirs;
@@ -36,9 +39,17 @@ final class NodeAndRedis implements AutoCloseable {
 
     static NodeAndRedis start(Path folder) throws Exception {
         assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
-        var redis =
-                ReferenceServer.start(
-                        folder, "--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0");
+        return beside(ReferenceServer.start(folder, DIRECTIVES), folder);
+    }
+
+    /// A server that is named takes the place of the judge.
+    static NodeAndRedis start(Path folder, Judge judge) throws Exception {
+        return ReferenceServer.isNamed()
+                ? start(folder)
+                : beside(judge.start(folder, DIRECTIVES), folder);
+    }
+
+    private static NodeAndRedis beside(ReferenceServer redis, Path folder) throws Exception {
         var settings = new Settings();
         settings.set(Directives.PORT, Ports.free());
         settings.set(Directives.BIND, List.of("127.0.0.1"));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the same scripts here and on redis-server, and compares what comes back to the last byte: values, the order of tables, the texts
+/// Runs the same scripts here and on Redis 8.8, and compares what comes back to the last byte: values, the order of tables, the texts
 /// of errors and the lines that they name.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ScriptDifferentialTest {
@@ -43,7 +43,7 @@ class ScriptDifferentialTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        both = NodeAndRedis.start(folder);
+        both = NodeAndRedis.start(folder, Judge.REDIS_8_8);
         besideValkey = Peer.of(both.theirs).isValkey();
     }
 
