@@ -212,3 +212,90 @@ redis.setresp(3) redis.call('hset','h','a',1) return redis.call('hgetall','h'), 
 return redis.setresp(4)
 ---
 local t={} for i=1,9 do t[('long key '):rep(i)..i]=i end return t
+---
+local a
+for k in
+3
+do
+end
+---
+for i=
+'x',
+10
+do
+end
+---
+local a={}
+a.x.y
+=
+1
+---
+local a={}
+a.x.y={
+1,
+}
+---
+local a={}
+a.x.y,
+a.z
+=
+1,
+2
+---
+function
+foo()
+
+end
+---
+x
+=
+1
+---
+local a={
+[nil]=
+1,
+2}
+---
+return
+nope
++
+1
+---
+local a
+return a.x
+and 1
+---
+local a
+return type(
+a.x
+)
+---
+local a
+return type(a.x
+,
+1)
+---
+local a
+return (a.x
+)
+---
+local a
+return {
+a.x,
+}
+---
+local a
+return {
+a.x
+,
+1}
+---
+local a
+return {
+k=a.x
+,
+1}
+---
+local a
+return a.x
+:y()

@@ -93,7 +93,7 @@ sealed interface Expression {
     /// An element of a table constructor.
     ///
     /// @param key null for the next number
-    record Field(@Nullable Expression key, Expression value) {}
+    record Field(@Nullable Expression key, Expression value, int line) {}
 
     /// The operators with two operands, except `and` and `or`.
     enum Operator {
@@ -118,6 +118,16 @@ sealed interface Expression {
         boolean compares() {
             return compareTo(CONCAT) > 0;
         }
+    }
+
+    /// {@return the same with another line, if it reads a global variable or an element} Lua writes the code for such a read only when it
+    /// knows what the value is for, and gives it the line of the last token by then.
+    default Expression readAt(int line) {
+        return switch (this) {
+            case Global global -> new Global(global.name, line);
+            case Index index -> new Index(index.table, index.key, line);
+            default -> this;
+        };
     }
 
     /// {@return whether it may have any number of values}

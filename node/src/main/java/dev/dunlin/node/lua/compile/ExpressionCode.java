@@ -238,14 +238,14 @@ final class ExpressionCode {
     }
 
     /// Sets a global variable or an element to the value of an expression.
-    void assign(Expression target, Expression value) {
+    void assign(Expression target, Expression value, int line) {
         switch (target) {
-            case Expression.Global(LuaString name, int line) -> {
+            case Expression.Global(LuaString name, int _) -> {
                 pushGlobal(name);
                 push(value);
                 setIndex(Names.TEXT, null, line);
             }
-            case Expression.Index(Expression table, Expression key, int line) -> {
+            case Expression.Index(Expression table, Expression key, int _) -> {
                 push(table);
                 ClassDesc type = pushKey(key);
                 push(value);
@@ -560,12 +560,12 @@ final class ExpressionCode {
 
     private void table(Expression.Table table) {
         List<Expression.Field> fields = table.fields();
-        int line = table.line();
+
         code.new_(Names.TABLE).dup();
         pushState();
         code.loadConstant(Expression.Table.sizeHint(table.elements()));
         code.loadConstant(Expression.Table.sizeHint(table.keys()));
-        code.lineNumber(line);
+        code.lineNumber(table.line());
         code.invokespecial(
                 Names.TABLE,
                 "<init>",
@@ -574,11 +574,11 @@ final class ExpressionCode {
             literals(fields);
             return;
         }
-        fill(fields, table.elements(), line);
+        fill(fields, table.elements());
     }
 
     /// Sets elements with keys at once, and the others in groups.
-    private void fill(List<Expression.Field> fields, int elements, int line) {
+    private void fill(List<Expression.Field> fields, int elements) {
         int used = usedSlots();
         int waiting = 0;
         int index = 1;
@@ -587,7 +587,7 @@ final class ExpressionCode {
                 code.dup();
                 push(field.key());
                 push(field.value());
-                code.lineNumber(line);
+                code.lineNumber(field.line());
                 code.invokevirtual(
                         Names.TABLE,
                         "set",

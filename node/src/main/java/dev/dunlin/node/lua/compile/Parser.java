@@ -246,7 +246,7 @@ final class Parser {
                 }
                 yield new Statement.Break();
             }
-            default -> expressionStatement(line);
+            default -> expressionStatement();
         };
     }
 
@@ -281,8 +281,8 @@ final class Parser {
         int before = visible.size();
         Statement loop =
                 switch (lexer.token()) {
-                    case ASSIGN -> countingLoop(first, line);
-                    case COMMA, IN -> iteratingLoop(first, line);
+                    case ASSIGN -> countingLoop(first);
+                    case COMMA, IN -> iteratingLoop(first);
                     default -> throw lexer.error("'=' or 'in' expected");
                 };
         hideFrom(before);
@@ -290,25 +290,27 @@ final class Parser {
         return loop;
     }
 
-    private Statement countingLoop(LuaString name, int line) {
+    private Statement countingLoop(LuaString name) {
         lexer.next();
         Expression start = expression();
         take(Token.COMMA);
         Expression limit = expression();
         Expression step = takeIf(Token.COMMA) ? expression() : null;
         take(Token.DO);
+        int line = lexer.lastLine();
         Variable variable = declare(name);
         variable.values.add(new Expression.Numeral(0));
         show(variable);
         return new Statement.CountingLoop(variable, start, limit, step, loopBody(), line);
     }
 
-    private Statement iteratingLoop(LuaString first, int line) {
+    private Statement iteratingLoop(LuaString first) {
         var names = new ArrayList<>(List.of(first));
         while (takeIf(Token.COMMA)) {
             names.add(takeName());
         }
         take(Token.IN);
+        int line = lexer.line();
         List<Expression> values = expressions();
         take(Token.DO);
         List<Variable> variables = names.stream().map(this::declare).toList();
@@ -361,7 +363,7 @@ final class Parser {
         return new Statement.Declaration(variables, values, line);
     }
 
-    private Statement expressionStatement(int line) {
+    private Statement expressionStatement() {
         Expression first = suffixed();
         if (first instanceof Expression.Call || first instanceof Expression.MethodCall) {
             return new Statement.Call(first);
@@ -379,7 +381,7 @@ final class Parser {
         for (int i = 0; i < targets.size(); i++) {
             noteAssignment(targets.get(i), i < values.size() ? values.get(i) : null);
         }
-        return new Statement.Assignment(targets, values, line);
+        return new Statement.Assignment(targets, values, lexer.lastLine());
     }
 
     private Expression assignable(Expression target) {
@@ -453,10 +455,16 @@ final class Parser {
 
     private List<Expression> expressions() {
         var all = new ArrayList<Expression>();
-        do {
+        all.add(expression());
+        while (takeIf(Token.COMMA)) {
+            readLast(all);
             all.add(expression());
-        } while (takeIf(Token.COMMA));
+        }
         return all;
+    }
+
+    private void readLast(List<Expression> all) {
+        all.add(all.removeLast().readAt(lexer.lastLine()));
     }
 
     private Expression expression() {
@@ -487,6 +495,7 @@ final class Parser {
         while (priority != null && priority.left > limit) {
             Token operator = lexer.token();
             lexer.next();
+            left = left.readAt(lexer.lastLine());
             Expression right = expression(priority.right);
             left = binary(operator, left, right, lexer.lastLine());
             if (!(left instanceof Expression.Numeral)) {
@@ -624,7 +633,9 @@ final class Parser {
                     lexer.next();
                     LuaString name = takeName();
                     int line = lexer.line();
-                    left = new Expression.MethodCall(left, name, arguments(), line);
+                    left =
+                            new Expression.MethodCall(
+                                    left.readAt(lexer.lastLine()), name, arguments(), line);
                 }
                 case OPEN, STRING, OPEN_BRACE -> {
                     int line = lexer.line();
@@ -647,7 +658,7 @@ final class Parser {
         if (takeIf(Token.OPEN)) {
             Expression inner = expression();
             takeClosing(Token.CLOSE, Token.OPEN, line);
-            return new Expression.Single(inner);
+            return new Expression.Single(inner.readAt(lexer.lastLine()));
         }
         throw lexer.error("unexpected symbol");
     }
@@ -668,6 +679,9 @@ final class Parser {
                 lexer.next();
                 List<Expression> all = is(Token.CLOSE) ? List.of() : expressions();
                 takeClosing(Token.CLOSE, Token.OPEN, line);
+                if (!all.isEmpty()) {
+                    readLast(all);
+                }
                 yield all;
             }
             default -> throw lexer.error("function arguments expected");
@@ -679,13 +693,22 @@ final class Parser {
         take(Token.OPEN_BRACE);
         var fields = new ArrayList<Expression.Field>();
         while (!is(Token.CLOSE_BRACE)) {
+            readLastElement(fields);
             fields.add(field());
             if (!takeIf(Token.COMMA) && !takeIf(Token.SEMICOLON)) {
                 break;
             }
         }
         takeClosing(Token.CLOSE_BRACE, Token.OPEN_BRACE, line);
+        readLastElement(fields);
         return new Expression.Table(fields, line);
+    }
+
+    private void readLastElement(List<Expression.Field> fields) {
+        if (!fields.isEmpty() && fields.getLast().key() == null) {
+            int line = lexer.lastLine();
+            fields.add(new Expression.Field(null, fields.removeLast().value().readAt(line), line));
+        }
     }
 
     private Expression.Field field() {
@@ -699,6 +722,6 @@ final class Parser {
         if (key != null) {
             take(Token.ASSIGN);
         }
-        return new Expression.Field(key, expression());
+        return new Expression.Field(key, expression(), lexer.lastLine());
     }
 }

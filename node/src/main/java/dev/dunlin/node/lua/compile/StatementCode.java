@@ -216,7 +216,7 @@ final class StatementCode {
             }
             expressions.store(variable);
         } else {
-            expressions.assign(targets.getFirst(), value);
+            expressions.assign(targets.getFirst(), value, line);
         }
     }
 
