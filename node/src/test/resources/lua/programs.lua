@@ -299,3 +299,29 @@ k=a.x
 local a
 return a.x
 :y()
+---
+local function f(n) if n==0 then return 'end',2 end return f(n-1) end return f(1e6)
+---
+local odd local function even(n,...) if n==0 then return true,... end return odd(n-1,...) end odd=function(n,...) if n==0 then return false,... end return even(n-1,...) end return even(1e5+1,1,nil,3)
+---
+local o={n=0} function o:f(a,b,c) if self.n==1e5 then return a,b,c end self.n=self.n+1 return self:f(b,c,a) end return o:f(1,2,3)
+---
+local t=setmetatable({},{__call=function(t,n) if n==0 then return 0 end return t(n-1) end}) return t(1e5)
+---
+local function id(...) return ... end local function f(...) return id(...) end local t={3,1,2} table.sort(t,function(a,b) return f(a<b) end) return t,f(),f(1),f(1,2),f(1,2,3),setmetatable({},{__index=function(_,k) return f(k) end}).x,f(1,2,3,4)
+---
+local function g() error('x',2) end
+local function f() return g() end
+f()
+---
+local function g() error('x',3) end
+local function f() return g() end
+f()
+---
+local function f()
+return error('x') end
+f()
+---
+local function f(a)
+return a(1) end
+f()

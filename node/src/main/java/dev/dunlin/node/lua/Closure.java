@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.lua;
 
+import org.jspecify.annotations.Nullable;
+
 /// A function that was written in Lua. All functions of one script share a generated class and differ by their number.
 public abstract class Closure extends LuaFunction {
     /// What a function takes, and each of its outer variables with its cell.
@@ -21,4 +23,7 @@ public abstract class Closure extends LuaFunction {
 
     /// {@return another function of the same script}
     public abstract Closure create(LuaState newState, int newNumber, Object[] newOuter);
+
+    /// Same as [#callAll], but the result may be a [PendingCall].
+    public abstract @Nullable Object begin(Object[] arguments);
 }

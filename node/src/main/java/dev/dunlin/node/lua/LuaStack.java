@@ -12,6 +12,7 @@ final class LuaStack {
 
     private static final String SCRIPTS = LuaStack.class.getPackageName() + ".compile.Script";
     private static final String BUILTIN = Builtin.class.getName();
+    private static final String TAIL_CALL = PendingCall.class.getName();
     private static final StackWalker WALKER =
             StackWalker.getInstance(Set.of(StackWalker.Option.SHOW_HIDDEN_FRAMES));
 
@@ -30,7 +31,9 @@ final class LuaStack {
                     places.add(
                             new LuaError.Place(
                                     source == null ? "?" : source, frame.getLineNumber()));
-                } else if (type.equals(BUILTIN)) {
+                } else if (type.equals(BUILTIN)
+                        || (type.equals(TAIL_CALL) && frame.getMethodName().equals("run"))) {
+                    // As in Lua, a function that has made a tail call is a level without a line.
                     places.add(new LuaError.Place("", -1));
                 }
             }

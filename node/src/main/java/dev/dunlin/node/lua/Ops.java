@@ -255,10 +255,16 @@ public final class Ops {
         if (function instanceof LuaFunction f) {
             return f.callAll(arguments);
         }
-        if (metamethod(state, function, CALL) instanceof LuaFunction handler) {
-            return handler.callAll(join(new Object[] {function}, arguments, state));
+        return callHandler(function, state, what)
+                .callAll(join(new Object[] {function}, arguments, state));
+    }
+
+    /// {@return the function that is called in place of a value that is not a function}
+    static LuaFunction callHandler(@Nullable Object value, LuaState state, @Nullable String what) {
+        if (metamethod(state, value, CALL) instanceof LuaFunction handler) {
+            return handler;
         }
-        throw typeError("call", function, what);
+        throw typeError("call", value, what);
     }
 
     /// {@return the values of `first` and then all results in `last`}

@@ -29,6 +29,7 @@ class ScriptDeadlineTest {
                     "while true do coroutine.resume(coroutine.create(function() while true do end end)) end",
                     "coroutine.wrap(function() while true do redis.call('GET', 'long') end end)()",
                     "local function f() return 1 + f() end while true do coroutine.resume(coroutine.create(f)) end",
+                    "local function f() return f() end return f()",
                     "table.sort({3, 2, 1}, function() while true do end end)",
                     "load(function() while true do end end)",
                     "local s = 'return 1' .. ('+a'):rep(3e3) while true do loadstring(s) end",

@@ -138,13 +138,23 @@ public final class Compiler {
                     "call" + arguments,
                     MethodTypeDesc.of(Names.OBJECT, Collections.nCopies(arguments, Names.OBJECT)),
                     ClassFile.ACC_PUBLIC,
-                    code -> dispatch(code, function -> passOn(code, function, arguments)));
+                    code -> dispatch(code, true, function -> passOn(code, function, arguments)));
         }
+        var withArray = MethodTypeDesc.of(Names.OBJECT, Names.OBJECTS);
+        type.withMethodBody(
+                "begin",
+                withArray,
+                ClassFile.ACC_PUBLIC,
+                code -> dispatch(code, false, function -> passOnAll(code, function)));
         type.withMethodBody(
                 "callAll",
-                MethodTypeDesc.of(Names.OBJECT, Names.OBJECTS),
+                withArray,
                 ClassFile.ACC_PUBLIC,
-                code -> dispatch(code, function -> passOnAll(code, function)));
+                code -> {
+                    code.aload(0).aload(1).invokevirtual(Names.SCRIPT, "begin", withArray);
+                    finishTailCalls(code);
+                    code.areturn();
+                });
         writeConstructors(type);
         // All constants are known by now.
         constants.declare(type);
@@ -161,8 +171,16 @@ public final class Compiler {
         return MethodTypeDesc.of(Names.OBJECT, parameters);
     }
 
+    private static void finishTailCalls(CodeBuilder code) {
+        code.invokestatic(
+                Names.PENDING_CALL, "finish", MethodTypeDesc.of(Names.OBJECT, Names.OBJECT));
+    }
+
+    /// @param finishes whether the method makes the tail calls of the function
     private void dispatch(
-            CodeBuilder code, java.util.function.Consumer<FunctionBody> pushArguments) {
+            CodeBuilder code,
+            boolean finishes,
+            java.util.function.Consumer<FunctionBody> pushArguments) {
         var cases = new ArrayList<SwitchCase>();
         for (FunctionBody function : functions) {
             cases.add(SwitchCase.of(function.number, code.newLabel()));
@@ -177,6 +195,9 @@ public final class Compiler {
             code.aload(0);
             pushArguments.accept(function);
             code.invokestatic(Names.SCRIPT, "f_" + function.number, typeOf(function));
+            if (finishes && function.hasTailCall) {
+                finishTailCalls(code);
+            }
             code.areturn();
         }
     }

@@ -462,11 +462,16 @@ final class ExpressionCode {
 
     /// Pushes all values of an expression, in the form in which functions return them.
     void pushAll(Expression expression) {
+        pushAll(expression, false);
+    }
+
+    /// @param tail whether a call is left to the caller of this function; see [dev.dunlin.node.lua.PendingCall]
+    void pushAll(Expression expression, boolean tail) {
         switch (expression) {
             case Expression.Dots _ -> code.aload(function.parameters.size() + 1);
             case Expression.Call(Expression callee, List<Expression> arguments, int line) -> {
                 push(callee);
-                call(arguments, 0, function.describe(callee), line);
+                call(arguments, 0, function.describe(callee), line, tail);
             }
             case Expression.MethodCall(
                             Expression object,
@@ -478,7 +483,7 @@ final class ExpressionCode {
                 constants.push(code, name);
                 index(Names.TEXT, function.describe(object), line);
                 code.swap();
-                call(arguments, 1, "method '" + name + "'", line);
+                call(arguments, 1, "method '" + name + "'", line, tail);
             }
             default -> push(expression);
         }
@@ -487,10 +492,11 @@ final class ExpressionCode {
     /// Calls the function that is on the stack.
     ///
     /// @param pushed how many arguments are already there, 0 or 1
-    private void call(List<Expression> arguments, int pushed, @Nullable String what, int line) {
+    private void call(
+            List<Expression> arguments, int pushed, @Nullable String what, int line, boolean tail) {
         int count = pushed + arguments.size();
         boolean open = !arguments.isEmpty() && arguments.getLast().hasManyValues();
-        if (!open && count <= DIRECT_MAX) {
+        if (!tail && !open && count <= DIRECT_MAX) {
             arguments.forEach(this::push);
             operator("call", count + 1, what, line);
             return;
@@ -507,8 +513,8 @@ final class ExpressionCode {
         text(what);
         code.lineNumber(line);
         code.invokestatic(
-                Names.OPS,
-                "callAll",
+                tail ? Names.PENDING_CALL : Names.OPS,
+                tail ? "of" : "callAll",
                 MethodTypeDesc.of(
                         Names.OBJECT, Names.OBJECT, Names.OBJECTS, Names.STATE, Names.STRING));
     }

@@ -24,6 +24,9 @@ final class FunctionBody {
     /// Whether the function uses `...` itself.
     boolean usesDots;
 
+    /// Whether it has a statement `return f(x)`.
+    boolean hasTailCall;
+
     /// The table of further arguments that Lua 5.0 had instead of `...`.
     @Nullable Variable oldArguments;
 

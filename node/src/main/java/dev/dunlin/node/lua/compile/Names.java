@@ -9,6 +9,7 @@ import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.lua.LuaTable;
 import dev.dunlin.node.lua.Ops;
+import dev.dunlin.node.lua.PendingCall;
 import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
@@ -33,6 +34,7 @@ final class Names {
     static final ClassDesc TABLE = of(LuaTable.class);
     static final ClassDesc FUNCTION = of(LuaFunction.class);
     static final ClassDesc CLOSURE = of(Closure.class);
+    static final ClassDesc PENDING_CALL = of(PendingCall.class);
     static final ClassDesc CELL = of(Cell.class);
     static final ClassDesc ITERATION = of(Iteration.class);
     static final ClassDesc START = of(Compiler.Start.class);

@@ -237,7 +237,9 @@ final class Parser {
                 lexer.next();
                 List<Expression> values =
                         endsBlock() || is(Token.SEMICOLON) ? List.of() : expressions();
-                yield new Statement.Return(values, line);
+                var result = new Statement.Return(values, line);
+                function.hasTailCall |= result.isTailCall();
+                yield result;
             }
             case BREAK -> {
                 lexer.next();

@@ -39,7 +39,13 @@ sealed interface Statement {
             List<Variable> variables, List<Expression> values, List<Statement> body, int line)
             implements Statement {}
 
-    record Return(List<Expression> values, int line) implements Statement {}
+    record Return(List<Expression> values, int line) implements Statement {
+        boolean isTailCall() {
+            return values.size() == 1
+                    && (values.getFirst() instanceof Expression.Call
+                            || values.getFirst() instanceof Expression.MethodCall);
+        }
+    }
 
     record Break() implements Statement {}
 }

@@ -145,16 +145,17 @@ final class StatementCode {
                     choice(condition, body, otherwise);
             case Statement.CountingLoop loop -> countingLoop(loop);
             case Statement.IteratingLoop loop -> iteratingLoop(loop);
-            case Statement.Return(List<Expression> values, int line) -> {
-                code.lineNumber(line);
-                result(values);
-            }
+            case Statement.Return result -> result(result);
             case Statement.Break _ -> code.goto_(loopEnds.getFirst());
         }
     }
 
-    private void result(List<Expression> values) {
-        if (values.isEmpty()) {
+    private void result(Statement.Return result) {
+        List<Expression> values = result.values();
+        code.lineNumber(result.line());
+        if (result.isTailCall()) {
+            expressions.pushAll(values.getFirst(), true);
+        } else if (values.isEmpty()) {
             code.getstatic(Names.FUNCTION, "NONE", Names.OBJECTS);
         } else if (values.size() == 1) {
             expressions.pushAll(values.getFirst());
