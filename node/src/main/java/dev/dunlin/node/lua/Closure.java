@@ -26,4 +26,9 @@ public abstract class Closure extends LuaFunction {
 
     /// Same as [#callAll], but the result may be a [PendingCall].
     public abstract @Nullable Object begin(Object[] arguments);
+
+    /// {@return all functions of the script for the interpreter, by their numbers}
+    ///
+    /// @throws LuaError when they have to be written first, and the heap has no room
+    public abstract Routine[] routines();
 }

@@ -2,9 +2,6 @@
 package dev.dunlin.node.lua;
 
 import dev.dunlin.node.heap.HeapBudget;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -76,9 +73,6 @@ public final class LuaState {
 
     private final LuaRandom random = new LuaRandom();
 
-    /// Coroutines that have begun and not ended.
-    private final Set<LuaCoroutine> coroutines = new LinkedHashSet<>();
-
     private @Nullable LuaCoroutine coroutine;
     private @Nullable LuaTable stringMetatable;
     private @Nullable LuaFunction next;
@@ -109,15 +103,12 @@ public final class LuaState {
 
         // If this check fails and the script catches the error, its next step is checked again.
         stepsLeft = 0;
-        onScriptThread(() -> {
-            if (checkDue) {
-                checkDue = false;
-                timedChecks++;
-                CHECK_TIMER.execute(() -> checkDue = true);
-            }
-            watcher.check();
-            return null;
-        });
+        if (checkDue) {
+            checkDue = false;
+            timedChecks++;
+            CHECK_TIMER.execute(() -> checkDue = true);
+        }
+        watcher.check();
         if (!hasRoom(bytes == 0 ? 0 : bytes + SPARE_BYTES)) {
             throw LuaError.noMemory();
         }
@@ -129,11 +120,6 @@ public final class LuaState {
         return timedChecks;
     }
 
-    /// Runs `task` on the thread that owns this state, even if a coroutine asks for it.
-    public @Nullable Object onScriptThread(Attempt task) {
-        return LuaCoroutine.onScriptThread(coroutine, task);
-    }
-
     /// Called at the start of each function.
     ///
     /// @param count about how many variables it has
@@ -142,7 +128,7 @@ public final class LuaState {
         if (variables > VARIABLES_MAX) {
             throw LuaError.inOperator("stack overflow");
         }
-        // The stack of a suspended coroutine is on the heap.
+
         steps(count >> 4);
     }
 
@@ -153,16 +139,24 @@ public final class LuaState {
 
     /// Calls a function from a builtin that may be called by it again.
     public @Nullable Object nested(LuaFunction function, Object[] arguments) {
-        step();
-        if (++builtins > BUILTINS_MAX) {
-            builtins--;
-            throw LuaError.inBuiltin("C stack overflow");
-        }
+        enterBuiltin();
         try {
             return function.callAll(arguments);
         } finally {
-            builtins--;
+            leaveBuiltin();
         }
+    }
+
+    void enterBuiltin() {
+        step();
+        if (builtins >= BUILTINS_MAX) {
+            throw LuaError.inOperator("C stack overflow");
+        }
+        builtins++;
+    }
+
+    void leaveBuiltin() {
+        builtins--;
     }
 
     /// Something that may fail.
@@ -238,20 +232,8 @@ public final class LuaState {
         coroutine = running;
     }
 
-    void started(LuaCoroutine started) {
-        coroutines.add(started);
-    }
-
-    void ended(LuaCoroutine ended) {
-        coroutines.remove(ended);
-    }
-
-    /// Called when a script has ended: what it has left behind takes no threads any more.
+    /// Called when a script has ended, maybe in the middle of many calls.
     public void endScript() {
-        if (!coroutines.isEmpty()) {
-            List.copyOf(coroutines).forEach(LuaCoroutine::giveUp);
-            coroutines.clear();
-        }
         variables = 0;
         builtins = 0;
     }

@@ -15,6 +15,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,8 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// of errors and the lines that they name.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ScriptDifferentialTest {
-    private static final int PROGRAMS = Repetition.of("scripts", 1000, 3000);
+    private static final int PROGRAMS = Repetition.of("scripts", 600, 3000);
     private static final int PROGRAMS_AT_ONCE = 50;
+    private static final int SHOWN_CHARS_MAX = 20_000;
 
     /// Writes everything that a program returns as one text. The program begins in line 2.
     private static final String FRAME =
@@ -37,6 +40,14 @@ class ScriptDifferentialTest {
                     + " t=='function' or t=='thread' then return t else return tostring(v) end end"
                     + " local function all(...) local o={} for i=1,select('#',...) do o[i]=show((select(i,...)),0)"
                     + " end return table.concat(o,' | ') end return all(pcall(function(...)\n%s\nend))";
+
+    /// The same for the interpreter.
+    private static final String COROUTINE_FRAME =
+            FRAME.replace("all(pcall(function", "all(coroutine.resume(coroutine.create(function")
+                    + ")";
+
+    /// With these in front, a script has more lines than a class file can name, so all of it is interpreted.
+    private static final String EMPTY_LINES = "\n".repeat(70_000);
 
     private NodeAndRedis both;
     private boolean besideValkey;
@@ -72,7 +83,13 @@ class ScriptDifferentialTest {
             boolean known =
                     besideValkey && sorted(ours).equals(sorted(ThroughScripts.inRedis(theirs)));
             if (!ours.equals(theirs) && !known) {
-                differences.add(script + "\n  ours:   " + ours + "\n  theirs: " + theirs);
+                String shown = script.strip();
+                differences.add(
+                        shown.substring(0, Math.min(shown.length(), SHOWN_CHARS_MAX))
+                                + "\n  ours:   "
+                                + ours
+                                + "\n  theirs: "
+                                + theirs);
             }
         }
         assertThat(differences).isEmpty();
@@ -92,6 +109,52 @@ class ScriptDifferentialTest {
     }
 
     @Test
+    void givenTheSamePrograms_whenInterpreted_thenTheyReturnWhatTheyReturnInRedis()
+            throws IOException {
+        compare(
+                scripts("programs.lua").stream()
+                        .map(program -> EMPTY_LINES + FRAME.formatted(program))
+                        .toList());
+    }
+
+    @Test
+    void givenCoroutines_whenRun_thenTheyReturnWhatTheyReturnInRedis() throws IOException {
+        compare(scripts("coroutines.lua").stream().map(FRAME::formatted).toList());
+    }
+
+    private static String lines(int count, String line) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(i -> line.replace("@", Integer.toString(i)))
+                .collect(Collectors.joining("\n"));
+    }
+
+    @Test
+    void givenScriptsThatAreTooLongForAClass_whenRun_thenTheyReturnWhatTheyReturnInRedis()
+            throws IOException {
+        String calls =
+                lines(
+                        5000,
+                        "if redis.call('SET', 'k', @) then n = n + redis.call('INCR', 'k') end");
+        compare(
+                List.of(
+                        "local n = 0 " + calls + " return n",
+                        "local n = 0 local function f() " + calls + " return n.x end return f()",
+                        "local t = {"
+                                + lines(20_000, "{id = @, name = 'n' .. @, tags = {@}},")
+                                + "} return {#t, t[19999].name}",
+                        "local t = {"
+                                + lines(20_000, "k@ = -#'@',")
+                                + "} return {t.k20000, next(t)}",
+                        "local t = {} "
+                                + lines(7000, "t[@] = function() return @ end")
+                                + " return t[6999]()",
+                        "local x = 9999 if x == 0 then "
+                                + lines(10_000, "elseif x == @ then return 'v@'")
+                                + " end",
+                        "local x = 1 return x" + lines(20_000, "+ x")));
+    }
+
+    @Test
     void givenTextsThatAreNotValid_whenCompiled_thenTheErrorIsThatOfRedis() throws IOException {
         compare(scripts("invalid.lua"));
     }
@@ -104,8 +167,12 @@ class ScriptDifferentialTest {
         try {
             for (int i = 0; i < PROGRAMS; i += PROGRAMS_AT_ONCE) {
                 compare(
-                        Stream.generate(() -> FRAME.formatted(generator.program()))
+                        Stream.generate(generator::program)
                                 .limit(PROGRAMS_AT_ONCE)
+                                .flatMap(program ->
+                                        Stream.of(
+                                                FRAME.formatted(program),
+                                                COROUTINE_FRAME.formatted(program)))
                                 .toList());
             }
         } catch (AssertionError e) {

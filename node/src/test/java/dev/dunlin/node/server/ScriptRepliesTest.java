@@ -164,4 +164,29 @@ class ScriptRepliesTest {
         assertThat(client.call("INFO", "commandstats"))
                 .containsPattern("cmdstat_set:calls=0,.*,rejected_calls=1,");
     }
+
+    @Test
+    void givenACoroutineOfALibrary_whenItsFunctionIsCalledAgain_thenItContinues() {
+        client.call(
+                "FUNCTION",
+                "LOAD",
+                """
+                #!lua name=a
+                local numbers
+                redis.register_function('next', function()
+                    numbers = numbers or coroutine.wrap(function() for i = 1, 9 do coroutine.yield(i * redis.call('INCR', 'n')) end end)
+                    return numbers()
+                end)\
+                """);
+
+        assertThat(client.call("FCALL", "next", "0")).isEqualTo(":1");
+        assertThat(client.call("FCALL", "next", "0")).isEqualTo(":4");
+    }
+
+    @Test
+    void givenAnExpressionOverTheLimit_whenCompiled_thenTheErrorStatesTheLimit() {
+        assertThat(eval("local a = 1 return a" + "+a".repeat(40_000)))
+                .endsWith(
+                        "main function has more than 32768 operations in one expression or branches in one if");
+    }
 }

@@ -129,7 +129,7 @@ final class RedisLibrary {
             LuaState state, ScriptCalls calls, Arguments arguments, boolean raise) {
         // A call counts as many Lua steps.
         state.steps(20);
-        Object result = state.onScriptThread(() -> calls.call(arguments.all()));
+        Object result = calls.call(arguments.all());
         if (!(result instanceof RespError error)) {
             return result;
         }
@@ -250,7 +250,7 @@ final class RedisLibrary {
         if (arguments.count() == 0) {
             throw failure("Please specify at least one argument for this redis lib call", state);
         }
-        Object allowed = state.onScriptThread(() -> calls.isAllowed(arguments.all()));
+        Object allowed = calls.isAllowed(arguments.all());
         if (allowed == null) {
             throw failure("Invalid command passed to redis.acl_check_cmd()", state);
         }
@@ -265,19 +265,21 @@ final class RedisLibrary {
         }
         state.globals.set(
                 name,
-                new Builtin(
-                        "pcall",
-                        arguments -> {
-                            Object results = original.callAll(arguments.all());
-                            if (LuaFunction.first(results) instanceof Boolean success
-                                    && !success
-                                    && LuaFunction.result(results, 1) instanceof LuaTable error) {
-                                return error.get(ERR) instanceof LuaString text
-                                        ? new Object[] {false, text}
-                                        : new Object[] {false, error, error.get(ERR)};
-                            }
-                            return results;
-                        }));
+                // Not a builtin, which would be one more level for `error`.
+                new LuaFunction() {
+                    @Override
+                    public @Nullable Object callAll(Object[] arguments) {
+                        Object results = original.callAll(arguments);
+                        if (LuaFunction.first(results) instanceof Boolean success
+                                && !success
+                                && LuaFunction.result(results, 1) instanceof LuaTable error) {
+                            return error.get(ERR) instanceof LuaString text
+                                    ? new Object[] {false, text}
+                                    : new Object[] {false, error, error.get(ERR)};
+                        }
+                        return results;
+                    }
+                });
     }
 
     private static void protect(LuaState state) {

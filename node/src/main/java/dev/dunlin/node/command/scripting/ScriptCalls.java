@@ -131,8 +131,6 @@ final class ScriptCalls {
     }
 
     /// {@return the command's reply as a value, or a [RespError] when it has failed}
-    ///
-    /// Called on the script's thread, even for coroutines.
     @Nullable Object call(Object[] words) {
         ScriptRun script = Objects.requireNonNull(run);
         RespError problem = bind(words);

@@ -2,8 +2,11 @@
 package dev.dunlin.node.lua.compile;
 
 import dev.dunlin.node.lua.Closure;
+import dev.dunlin.node.lua.InterpretedClosure;
 import dev.dunlin.node.lua.LuaError;
+import dev.dunlin.node.lua.LuaFunction;
 import dev.dunlin.node.lua.LuaState;
+import dev.dunlin.node.lua.Routine;
 import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.CodeBuilder;
@@ -15,9 +18,11 @@ import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.invoke.MethodHandles;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a class from a script:
@@ -31,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 ///
-/// The class is hidden: it disappears with the last function that was made from it.
+/// The class is hidden: it disappears with the last function that was made from it. A script that does not fit into a class is interpreted.
 public final class Compiler {
     private static final int STATIC = ClassFile.ACC_STATIC;
 
@@ -41,22 +46,21 @@ public final class Compiler {
     private static final MethodTypeDesc CONSTRUCTOR =
             MethodTypeDesc.of(Names.VOID, Names.STATE, Names.INT, Names.OBJECTS);
 
-    /// How many copies of a long literal the lexer holds at most.
-    private static final int TEXT_COPIES = 5;
-
     /// What the JVM keeps on the heap for any class.
     private static final int CLASS_BYTES = 1024;
 
     /// What the class finds when it is initialized, and what it leaves there.
     static final class Start {
         final LuaState state;
+        final Source source;
         final Object[] constants;
         @Nullable Closure script;
 
         /// The class takes native memory, which has no limit of its own. Its file stays on the heap as long, so that the heap's limit covers both.
         final byte[] classFile;
 
-        Start(LuaState state, Object[] constants, byte[] classFile) {
+        Start(LuaState state, Source source, Object[] constants, byte[] classFile) {
+            this.source = source;
             this.classFile = classFile;
             this.state = state;
             this.constants = constants;
@@ -64,45 +68,48 @@ public final class Compiler {
     }
 
     private final LuaState state;
-    private final String name;
+    private final Source source;
     private final List<FunctionBody> functions;
     private final Constants constants = new Constants();
 
-    private Compiler(LuaState state, String name, List<FunctionBody> functions) {
+    private Compiler(LuaState state, Source source, List<FunctionBody> functions) {
         this.state = state;
-        this.name = name;
+        this.source = source;
         this.functions = functions;
     }
 
     /// Compiles a script. That takes steps and memory of `state`, as running one does.
     ///
+    /// @param text must not be changed afterwards
     /// @param name the script's name in error messages
     /// @throws LuaError when the text is not valid, or the heap has no room
-    public static Chunk compile(byte[] source, String name, LuaState state) {
-        state.allocate((long) TEXT_COPIES * source.length);
-        try {
-            List<FunctionBody> functions = Parser.parse(source, name, state);
-            NumberTypes.find(functions, state);
-            return new Compiler(state, name, functions).compile();
-        } catch (StackOverflowError _) {
-            // The parser's limits suit the stack of a node's thread. A coroutine has a smaller one.
-            throw LuaError.inSyntax(name + ": chunk has too many syntax levels");
-        }
+    public static Chunk compile(byte[] text, String name, LuaState state) {
+        var source = new Source(text, name, state);
+        return source.parse(functions -> new Compiler(state, source, functions).compile())
+                .orElseGet(() -> interpreted(source, state));
     }
 
-    private Chunk compile() {
+    private static Chunk interpreted(Source source, LuaState state) {
+        Routine[] routines = source.routines();
+        return new Chunk(
+                new InterpretedClosure(state, 0, LuaFunction.NONE, routines),
+                Arrays.stream(routines).mapToLong(Routine::bytes).sum());
+    }
+
+    /// {@return the script as a class; empty when it does not fit into one}
+    private Optional<Chunk> compile() {
         byte[] type;
         try {
+            ClassLimits.checkScript(functions);
+            NumberTypes.find(functions, state);
             type =
                     ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(Names.HIERARCHY))
                             .build(Names.SCRIPT, this::write);
-        } catch (IllegalArgumentException e) {
-            // A method of the JVM has at most 64 KB.
-            throw LuaError.inSyntax(
-                    name + ": a function of the script is too long: " + e.getMessage());
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
         }
         state.allocate(CLASS_BYTES + (long) type.length);
-        var start = new Start(state, constants.all(), type);
+        var start = new Start(state, source, constants.all(), type);
         try {
             MethodHandles.lookup().defineHiddenClassWithClassData(type, start, true);
         } catch (IllegalAccessException e) {
@@ -112,19 +119,22 @@ public final class Compiler {
             throw e.getCause() instanceof RuntimeException cause
                     ? cause
                     : new IllegalStateException(e);
-        } catch (ClassFormatError e) {
-            throw LuaError.inSyntax(
-                    name + ": the script exceeds a limit of the JVM: " + e.getMessage());
+        } catch (ClassFormatError _) {
+            return Optional.empty();
         }
-        return new Chunk(
-                Objects.requireNonNull(start.script),
-                CLASS_BYTES + 2L * start.classFile.length + constants.bytes());
+        return Optional.of(
+                new Chunk(
+                        Objects.requireNonNull(start.script),
+                        CLASS_BYTES
+                                + 2L * start.classFile.length
+                                + constants.bytes()
+                                + source.bytes()));
     }
 
     private void write(ClassBuilder type) {
         type.withFlags(ClassFile.ACC_FINAL | ClassFile.ACC_SUPER)
                 .withSuperclass(Names.CLOSURE)
-                .with(SourceFileAttribute.of(name));
+                .with(SourceFileAttribute.of(source.name));
         for (FunctionBody function : functions) {
             type.withMethodBody(
                     "f_" + function.number,
@@ -156,6 +166,16 @@ public final class Compiler {
                     code.areturn();
                 });
         writeConstructors(type);
+        type.withField("source", Names.SOURCE, STATIC | ClassFile.ACC_FINAL);
+        var routines = MethodTypeDesc.of(Names.ROUTINES);
+        type.withMethodBody(
+                "routines",
+                routines,
+                ClassFile.ACC_PUBLIC,
+                code ->
+                        code.getstatic(Names.SCRIPT, "source", Names.SOURCE)
+                                .invokevirtual(Names.SOURCE, "routines", routines)
+                                .areturn());
         // All constants are known by now.
         constants.declare(type);
         type.withMethodBody("<clinit>", ConstantDescs.MTD_void, STATIC, this::initialize);
@@ -287,6 +307,9 @@ public final class Compiler {
                 .getfield(Names.START, "constants", Names.OBJECTS)
                 .astore(1);
         constants.initialize(code, 1);
+        code.aload(0)
+                .getfield(Names.START, "source", Names.SOURCE)
+                .putstatic(Names.SCRIPT, "source", Names.SOURCE);
         code.aload(0)
                 .new_(Names.SCRIPT)
                 .dup()

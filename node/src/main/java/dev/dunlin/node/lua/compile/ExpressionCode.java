@@ -30,6 +30,7 @@ final class ExpressionCode {
     private final Map<Variable, Integer> slots = new HashMap<>();
     private final int stateSlot;
     private int nextSlot;
+    private int expressions;
 
     /// @param firstSlot the first one after the parameters; it is for the state
     ExpressionCode(
@@ -116,7 +117,7 @@ final class ExpressionCode {
 
     /// Pushes the value as an object; of several values only the first.
     void push(Expression expression) {
-        state.step();
+        count();
         if (expression instanceof Expression.Numeral(double value)) {
             constants.push(code, function.constant(value));
             return;
@@ -164,6 +165,7 @@ final class ExpressionCode {
 
     /// Pushes a value that is certainly a number.
     void pushNumber(Expression expression) {
+        count();
         switch (expression) {
             case Expression.Numeral(double value) -> code.loadConstant(function.constant(value));
             case Expression.Local(Variable variable) -> code.dload(slotOf(variable));
@@ -188,6 +190,11 @@ final class ExpressionCode {
             }
             default -> throw new IllegalStateException("not a number");
         }
+    }
+
+    private void count() {
+        state.step();
+        ClassLimits.checkMethod(code, ++expressions);
     }
 
     private void calculate(Expression.Operator operator) {

@@ -19,6 +19,9 @@ final class FunctionBody {
     /// All variables that it declares.
     final List<Variable> variables = new ArrayList<>();
 
+    /// Set only for the script itself.
+    int lastLine;
+
     boolean takesMore;
 
     /// Whether the function uses `...` itself.

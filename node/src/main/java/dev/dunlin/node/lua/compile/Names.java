@@ -10,6 +10,7 @@ import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.lua.LuaTable;
 import dev.dunlin.node.lua.Ops;
 import dev.dunlin.node.lua.PendingCall;
+import dev.dunlin.node.lua.Routine;
 import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
@@ -37,6 +38,8 @@ final class Names {
     static final ClassDesc PENDING_CALL = of(PendingCall.class);
     static final ClassDesc CELL = of(Cell.class);
     static final ClassDesc ITERATION = of(Iteration.class);
+    static final ClassDesc SOURCE = of(Source.class);
+    static final ClassDesc ROUTINES = of(Routine[].class);
     static final ClassDesc START = of(Compiler.Start.class);
 
     /// What the class file writer has to know to find common superclasses. Without it, it would search for class files.

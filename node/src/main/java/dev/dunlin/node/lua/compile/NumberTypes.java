@@ -47,7 +47,7 @@ final class NumberTypes {
                             Expression left,
                             Expression right,
                             int _) ->
-                    operator.calculates() && isNumber(left) && isNumber(right);
+                    operator.calculates() && isNumber(right) && isNumber(left);
             default -> false;
         };
     }

@@ -15,7 +15,7 @@ final class Parser {
     private static final int VARIABLES_MAX = 200;
     private static final int OUTER_VARIABLES_MAX = 255;
 
-    /// Chains of operators, suffixes and `elseif` are compiled by recursion. A function with more of them is too long for the JVM anyway.
+    /// Chains of operators, suffixes and `elseif` are compiled by recursion. This many may lie on one path through the tree.
     private static final int LINKS_MAX = 32_768;
 
     private static final int UNARY_PRIORITY = 8;
@@ -52,6 +52,7 @@ final class Parser {
         parser.lexer.next();
         parser.function.statements = parser.block();
         parser.require(Token.EOF);
+        parser.function.lastLine = parser.lexer.line();
         return parser.functions;
     }
 
@@ -113,7 +114,7 @@ final class Parser {
 
     private void countLink() {
         if (++links > LINKS_MAX) {
-            throw tooMany(LINKS_MAX, "operations");
+            throw tooMany(LINKS_MAX, "operations in one expression or branches in one if");
         }
     }
 
@@ -188,8 +189,10 @@ final class Parser {
         enter();
         var statements = new ArrayList<Statement>();
         boolean last = false;
+        int outerLinks = links;
         while (!last && !endsBlock()) {
             Statement statement = statement();
+            links = outerLinks;
             last = statement instanceof Statement.Return || statement instanceof Statement.Break;
             statements.add(statement);
             takeIf(Token.SEMICOLON);
@@ -262,7 +265,9 @@ final class Parser {
     private Statement ifStatement(int line) {
         countLink();
         lexer.next();
+        int branches = links;
         Expression condition = expression();
+        links = branches;
         take(Token.THEN);
         List<Statement> body = block();
         List<Statement> otherwise = List.of();
@@ -406,7 +411,6 @@ final class Parser {
         var body = new FunctionBody(functions.size(), function, line);
         functions.add(body);
         int outerLoops = loops;
-        int outerLinks = links;
         int before = visible.size();
         function = body;
         loops = 0;
@@ -441,7 +445,6 @@ final class Parser {
         hideFrom(before);
         function = outerOf(body);
         loops = outerLoops;
-        links = outerLinks;
         takeClosing(Token.END, Token.FUNCTION, line);
         return body;
     }
@@ -694,16 +697,21 @@ final class Parser {
         int line = lexer.line();
         take(Token.OPEN_BRACE);
         var fields = new ArrayList<Expression.Field>();
+        int outerLinks = links;
+        int longest = links;
         while (!is(Token.CLOSE_BRACE)) {
             readLastElement(fields);
+            links = outerLinks;
             fields.add(field());
+            longest = Math.max(longest, links);
             if (!takeIf(Token.COMMA) && !takeIf(Token.SEMICOLON)) {
                 break;
             }
         }
+        links = longest;
         takeClosing(Token.CLOSE_BRACE, Token.OPEN_BRACE, line);
         readLastElement(fields);
-        return new Expression.Table(fields, line);
+        return new Expression.Table(List.copyOf(fields), line);
     }
 
     private void readLastElement(List<Expression.Field> fields) {

@@ -4,6 +4,8 @@
 /// ```
 /// text -> [Lexer] -> [Parser] -> [Expression], [Statement] -> [NumberTypes] -> [StatementCode], [ExpressionCode] -> [Compiler]
 /// ```
+///
+/// For the interpreter, [Source] passes the same tree to [StatementInstructions] and [ExpressionInstructions].
 @NullMarked
 package dev.dunlin.node.lua.compile;
 

@@ -5,6 +5,7 @@ import static dev.dunlin.node.lua.library.Libraries.add;
 
 import dev.dunlin.node.lua.Arguments;
 import dev.dunlin.node.lua.Builtin;
+import dev.dunlin.node.lua.Closure;
 import dev.dunlin.node.lua.LuaCoroutine;
 import dev.dunlin.node.lua.LuaError;
 import dev.dunlin.node.lua.LuaState;
@@ -19,18 +20,25 @@ final class CoroutineLibrary {
 
     static void open(LuaState state) {
         LuaTable coroutine = Libraries.table(state, "coroutine");
-        add(coroutine, "create", args -> new LuaCoroutine(state, args.function(0)));
+        add(coroutine, "create", args -> create(state, args));
         add(coroutine, "running", _ -> state.coroutine());
         add(coroutine, "status", args -> LuaString.of(coroutine(args).status()));
-        add(coroutine, "yield", arguments -> suspend(state, arguments));
+        coroutine.set(LuaString.of("yield"), LuaCoroutine.YIELD);
         add(coroutine, "resume", arguments -> resume(state, arguments));
         add(
                 coroutine,
                 "wrap",
                 arguments -> {
-                    var wrapped = new LuaCoroutine(state, arguments.function(0));
-                    return new Builtin("wrap", inner -> wrapped.resume(inner.all()));
+                    var wrapped = create(state, arguments);
+                    return new Builtin("wrap", inner -> resumeWrapped(state, wrapped, inner));
                 });
+    }
+
+    private static LuaCoroutine create(LuaState state, Arguments arguments) {
+        if (arguments.get(0) instanceof Closure function) {
+            return new LuaCoroutine(state, function);
+        }
+        throw arguments.bad(0, "Lua function expected");
     }
 
     private static LuaCoroutine coroutine(Arguments arguments) {
@@ -49,11 +57,13 @@ final class CoroutineLibrary {
         }
     }
 
-    private static @Nullable Object suspend(LuaState state, Arguments arguments) {
-        LuaCoroutine running = state.coroutine();
-        if (running == null) {
-            throw LuaError.inBuiltin("attempt to yield across metamethod/C-call boundary");
+    /// An error is raised again, with the place of the caller.
+    private static @Nullable Object resumeWrapped(
+            LuaState state, LuaCoroutine coroutine, Arguments arguments) {
+        try {
+            return coroutine.resume(arguments.all());
+        } catch (LuaError e) {
+            throw LuaError.raised(e.value(), e.isNoMemory() ? 0 : 1, state);
         }
-        return running.suspend(arguments.all());
     }
 }
