@@ -325,3 +325,5 @@ f()
 local function f(a)
 return a(1) end
 f()
+---
+redis.call('sadd','unsorted','b','a','aa','c',10,9) return redis.call('sort','unsorted','by','_'),redis.call('sort_ro','unsorted','by','_','desc','limit',1,3,'get','#')

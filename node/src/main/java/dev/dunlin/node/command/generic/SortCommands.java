@@ -90,10 +90,15 @@ public final class SortCommands {
             SortableKeys.addTo(ctx, ref, element -> elements.add(room.keep(element)));
         }
         String locale = ctx.services().settings().get(ProcessDirectives.LOCALE_COLLATE);
+        // As in Redis, a script never sees the internal order of a set here.
+        SortRequest order =
+                isSet && !request.sorts() && ctx.client().isScript()
+                        ? request.byElements()
+                        : request;
         try (var lookup = new SortLookup(ctx)) {
             List<byte[]> sorted =
-                    request.sorts()
-                            ? SortOrder.sort(elements, request, lookup, locale, room)
+                    order.sorts()
+                            ? SortOrder.sort(elements, order, lookup, locale, room)
                             : unsorted(elements, isSet, request);
             List<byte[]> window = request.window(sorted);
             WorkLimit.requireSteps(ctx, (double) window.size() * request.gets().size());

@@ -85,6 +85,11 @@ record SortRequest(
         }
     }
 
+    /// {@return the same request with ALPHA in place of BY}
+    SortRequest byElements() {
+        return new SortRequest(null, true, descending, true, start, count, gets, storeArgument);
+    }
+
     boolean stores() {
         return storeArgument != 0;
     }
