@@ -327,3 +327,5 @@ return a(1) end
 f()
 ---
 redis.call('sadd','unsorted','b','a','aa','c',10,9) return redis.call('sort','unsorted','by','_'),redis.call('sort_ro','unsorted','by','_','desc','limit',1,3,'get','#')
+---
+return redis.pcall('wait',1,0),redis.pcall('waitaof',0,1,0)

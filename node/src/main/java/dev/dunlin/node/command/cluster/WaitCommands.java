@@ -158,11 +158,13 @@ public final class WaitCommands {
         return timeoutMs;
     }
 
-    /// Replies at once if the goal is reached or the client is in a transaction, and blocks the client otherwise.
+    /// Replies at once if the goal is reached or the client is in a transaction or script, and blocks the client otherwise.
     private static void await(
             CommandContext ctx, Wanted wanted, long timeoutMs, ReplyWriter reply) {
         Replication replication = ctx.services().replication();
-        if (ctx.inTransaction() || wanted.isReached(replication.acks())) {
+        if (ctx.inTransaction()
+                || ctx.client().isScript()
+                || wanted.isReached(replication.acks())) {
             wanted.reply(reply);
             return;
         }

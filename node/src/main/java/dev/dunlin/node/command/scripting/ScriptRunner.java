@@ -90,6 +90,7 @@ final class ScriptRunner {
         requireAllowed(run);
         client.runsScriptOf(caller);
         client.database(caller.database());
+        client.logOffset(caller.logOffset());
         client.readOnly(caller.readOnly());
         client.asking(caller.asking());
         client.importSource(caller.importSource());
