@@ -329,3 +329,13 @@ f()
 redis.call('sadd','unsorted','b','a','aa','c',10,9) return redis.call('sort','unsorted','by','_'),redis.call('sort_ro','unsorted','by','_','desc','limit',1,3,'get','#')
 ---
 return redis.pcall('wait',1,0),redis.pcall('waitaof',0,1,0)
+---
+local o={} for w in string.gfind('a b','%a') do o[#o+1]=w end return o,string.gfind==string.gmatch
+---
+return load(function() return {} end)
+---
+return load(function() error({1}) end)
+---
+local i=0 return load(function() i=i+1 return ({'return ',12})[i] end)()
+---
+return pcall(error,'x',2)

@@ -277,13 +277,27 @@ final class BaseLibrary {
         LuaFunction reader = arguments.function(0);
         String name = arguments.isNil(1) ? "=(load)" : arguments.string(1).toString();
         var source = new LuaBuffer(state);
+        try {
+            state.protect(() -> read(state, reader, source));
+            return compile(state, source.result(), LuaString.of(name));
+        } catch (LuaError e) {
+            return new Object[] {null, e.value()};
+        }
+    }
+
+    /// Calls the reader of `load` until it has no more text.
+    private static LuaBuffer read(LuaState state, LuaFunction reader, LuaBuffer source) {
         while (true) {
             Object part = LuaFunction.first(state.nested(reader, LuaFunction.NONE));
-            if (part == null || (part instanceof LuaString text && text.length() == 0)) {
-                return compile(state, source.result(), LuaString.of(name));
-            }
-            if (!(part instanceof LuaString text)) {
-                throw LuaError.inBuiltin("reader function must return a string");
+            LuaString text =
+                    switch (part) {
+                        case null -> LuaString.EMPTY;
+                        case LuaString string -> string;
+                        case Double number -> LuaNumbers.text(number);
+                        default -> throw LuaError.inBuiltin("reader function must return a string");
+                    };
+            if (text.length() == 0) {
+                return source;
             }
             source.write(text);
         }

@@ -30,8 +30,9 @@ final class StringLibrary {
         add(string, "dump", StringLibrary::dump);
         add(string, "find", arguments -> find(state, arguments, true));
         add(string, "format", new FormatText(state)::format);
-        add(string, "gfind", StringLibrary::renamed);
-        add(string, "gmatch", arguments -> matches(state, arguments));
+        var gmatch = new Builtin("gmatch", arguments -> matches(state, arguments));
+        string.set(LuaString.of("gfind"), gmatch);
+        string.set(LuaString.of("gmatch"), gmatch);
         add(string, "gsub", arguments -> replace(state, arguments));
         add(string, "len", arguments -> (double) arguments.string(0).length());
         add(string, "lower", arguments -> shift(state, arguments, 'A', 'Z', 32));
@@ -83,10 +84,6 @@ final class StringLibrary {
     private static Object dump(Arguments arguments) {
         LuaFunction _ = arguments.function(0);
         throw LuaError.inBuiltin("unable to dump given function");
-    }
-
-    private static Object renamed(Arguments arguments) {
-        throw LuaError.inBuiltin("'string.gfind' was renamed to 'string.gmatch'");
     }
 
     private static Object shift(
