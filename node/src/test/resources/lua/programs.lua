@@ -339,3 +339,9 @@ return load(function() error({1}) end)
 local i=0 return load(function() i=i+1 return ({'return ',12})[i] end)()
 ---
 return pcall(error,'x',2)
+---
+local j=cjson.new() local before=j.decode_array_with_array_mt() j.decode_array_with_array_mt(true) local t=j.decode('[[],{},[1]]') return before,j.encode(t),getmetatable(t),getmetatable(t[2]),pcall(function() getmetatable(t).a=1 end)
+---
+local function a(t,v) return cjson.encode(setmetatable(t,{__is_cjson_array=v})) end return a({},true),a({1,2,a=3},1),a({},false),a({[1]=1,[100]=2},true)
+---
+local j=cjson.new() return j.decode_array_with_array_mt('on'),j.encode_keep_buffer('off'),j.encode_invalid_numbers('on'),j.encode_invalid_numbers('null'),pcall(function() j.encode_keep_buffer(1) end)

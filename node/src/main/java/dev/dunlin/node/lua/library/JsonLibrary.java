@@ -4,11 +4,9 @@ package dev.dunlin.node.lua.library;
 import static dev.dunlin.node.lua.library.Libraries.add;
 
 import dev.dunlin.node.lua.Arguments;
-import dev.dunlin.node.lua.LuaError;
 import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.lua.LuaTable;
-import dev.dunlin.node.lua.Ops;
 import dev.dunlin.node.lua.Userdata;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
@@ -19,6 +17,9 @@ final class JsonLibrary {
 
     /// Limits nesting whatever the options say, so that the stack has room.
     static final int DEPTH_MAX = 10_000;
+
+    /// In the metatable of a table that is encoded as an array even when it is empty.
+    static final LuaString IS_ARRAY = LuaString.of("__is_cjson_array");
 
     private JsonLibrary() {}
 
@@ -37,6 +38,10 @@ final class JsonLibrary {
         int sparseSafe = 10;
         boolean keepBuffer = true;
         boolean decodeInvalid = true;
+
+        /// Whether decoded arrays get a metatable with [#IS_ARRAY].
+        boolean marksArrays;
+
         Invalid encodeInvalid = Invalid.ERROR;
     }
 
@@ -115,6 +120,13 @@ final class JsonLibrary {
                     options.decodeInvalid = flag(args, options.decodeInvalid);
                     return options.decodeInvalid;
                 });
+        add(
+                json,
+                "decode_array_with_array_mt",
+                args -> {
+                    options.marksArrays = flag(args, options.marksArrays);
+                    return options.marksArrays;
+                });
         add(json, "encode_invalid_numbers", args -> encodeInvalid(args, options));
         add(
                 json,
@@ -156,20 +168,25 @@ final class JsonLibrary {
     }
 
     private static boolean flag(Arguments arguments, boolean old) {
-        return arguments.isNil(0) ? old : Ops.isTrue(arguments.get(0));
+        return switch (arguments.get(0)) {
+            case null -> old;
+            case Boolean value -> value;
+            default ->
+                    switch (arguments.string(0).toString()) {
+                        case "on" -> true;
+                        case "off" -> false;
+                        default ->
+                                throw arguments.bad(
+                                        0, "invalid option '" + arguments.string(0) + "'");
+                    };
+        };
     }
 
     private static Object encodeInvalid(Arguments arguments, Options options) {
-        if (arguments.get(0) instanceof LuaString word) {
-            if (!word.toString().equals("null")) {
-                throw LuaError.inBuiltin(
-                        "bad argument #1 to 'encode_invalid_numbers' (invalid option '"
-                                + word
-                                + "')");
-            }
+        if (LuaString.of("null").equals(arguments.get(0))) {
             options.encodeInvalid = Invalid.NULL;
         } else if (!arguments.isNil(0)) {
-            options.encodeInvalid = Ops.isTrue(arguments.get(0)) ? Invalid.TEXT : Invalid.ERROR;
+            options.encodeInvalid = flag(arguments, false) ? Invalid.TEXT : Invalid.ERROR;
         }
         return switch (options.encodeInvalid) {
             case ERROR -> false;

@@ -128,6 +128,12 @@ final class JsonReader {
     private LuaTable array() {
         enter();
         var table = new LuaTable(state);
+        if (options.marksArrays) {
+            var metatable = new LuaTable(state, 0, 1);
+            metatable.set(JsonLibrary.IS_ARRAY, true);
+            metatable.readOnly(true);
+            table.metatable(metatable);
+        }
         next();
         if (token == Token.ARRAY_END) {
             depth--;

@@ -108,8 +108,10 @@ final class JsonWriter {
         if (depth > Math.min(options.encodeDepthMax, JsonLibrary.DEPTH_MAX)) {
             throw LuaError.inBuiltin("Cannot serialise, excessive nesting (" + depth + ")");
         }
-        int length = arrayLength(table);
-        if (length > 0) {
+        LuaTable metatable = table.metatable();
+        boolean marked = metatable != null && Ops.isTrue(metatable.get(JsonLibrary.IS_ARRAY));
+        int length = marked ? table.length() : arrayLength(table);
+        if (marked || length > 0) {
             put('[');
             for (int i = 1; i <= length; i++) {
                 if (i > 1) {
