@@ -3,7 +3,9 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -188,5 +190,30 @@ class ScriptRepliesTest {
         assertThat(eval("local a = 1 return a" + "+a".repeat(40_000)))
                 .endsWith(
                         "main function has more than 32768 operations in one expression or branches in one if");
+    }
+
+    @Test
+    void givenALibraryThatOnlyAnEarlierReleaseAccepted_whenItComesFromAFile_thenItsFunctionsRun(
+            @TempDir Path dir) throws Exception {
+        String library =
+                """
+                #!lua name=old
+                redis.setresp(3) redis.set_repl(redis.REPL_ALL)
+                local n = math.floor(7.5) + #redis.pcall('PING').err * 0
+                redis.register_function('old', function() return n end)\
+                """;
+        Files.writeString(
+                dir.resolve("appendonly.aof"),
+                "*3\r\n$8\r\nFUNCTION\r\n$4\r\nLOAD\r\n$"
+                        + library.length()
+                        + "\r\n"
+                        + library
+                        + "\r\n");
+
+        try (Node restarted = TestNodes.start(dir, "appendonly", "yes")) {
+            restarted.ready().get(60, TimeUnit.SECONDS);
+
+            assertThat(TestNodes.ask(restarted, "FCALL", "old", "0")).isEqualTo(":7");
+        }
     }
 }

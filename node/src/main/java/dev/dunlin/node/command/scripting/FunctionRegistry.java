@@ -164,7 +164,7 @@ final class FunctionRegistry {
 
     private void loadStored(String name, byte[] text, boolean withDeadline, long startedNs) {
         try {
-            register(loader.load(text, withDeadline, startedNs));
+            register(loader.load(text, /* isStored= */ true, withDeadline, startedNs));
         } catch (CommandException e) {
             // The library came from a file or from the primary, so the error can only be logged.
             LOG.error(
@@ -178,7 +178,8 @@ final class FunctionRegistry {
     /// @param startedNs when the command began
     /// @throws CommandException when it is not valid, takes too long, or leaves too little memory
     Library load(byte[] text, long startedNs) {
-        Library library = loader.load(text, true, startedNs);
+        Library library =
+                loader.load(text, /* isStored= */ false, /* withDeadline= */ true, startedNs);
         // A library that replaces one of its size must fit even when no other would.
         boolean replaces = texts.byName().containsKey(library.name);
         CommandException.check(

@@ -47,10 +47,11 @@ final class LibraryLoader {
 
     /// {@return the library, which is not added anywhere yet}
     ///
+    /// @param isStored whether it came from a file or a primary
     /// @param withDeadline whether its top level may only run for half a second; if not, it runs until it ends or is killed
     /// @param startedNs when the command began
     /// @throws CommandException when that fails
-    Library load(byte[] text, boolean withDeadline, long startedNs) {
+    Library load(byte[] text, boolean isStored, boolean withDeadline, long startedNs) {
         int lineEnd = 0;
         while (lineEnd < text.length && text[lineEnd] != '\n') {
             lineEnd++;
@@ -68,6 +69,7 @@ final class LibraryLoader {
         }
         ScriptRun run = ScriptRun.withoutCommands(name, true);
         run.startedNs = startedNs;
+        run.isStoredLibrary = isStored;
         return runner.watch(
                 state, run, () -> new Library(name, text, register(text, withDeadline)));
     }

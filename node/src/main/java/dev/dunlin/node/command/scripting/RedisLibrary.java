@@ -54,18 +54,28 @@ final class RedisLibrary {
         // Valkey's name for the same table.
         state.globals.set(LuaString.of("server"), redis);
         addConstants(redis);
-        addForCaller(redis, calls, "call", arguments -> call(state, calls, arguments, true));
-        addForCaller(redis, calls, "pcall", arguments -> call(state, calls, arguments, false));
+        addForCaller(state, redis, calls, "call", arguments -> call(state, calls, arguments, true));
+        addForCaller(
+                state, redis, calls, "pcall", arguments -> call(state, calls, arguments, false));
         add(redis, "error_reply", arguments -> errorReply(state, arguments));
         add(redis, "status_reply", arguments -> statusReply(state, arguments));
         add(redis, "sha1hex", arguments -> sha1(state, arguments));
         add(redis, "log", arguments -> log(state, arguments));
-        addForCaller(redis, calls, "setresp", arguments -> setProtocol(state, calls, arguments));
+        addForCaller(
+                state, redis, calls, "setresp", arguments -> setProtocol(state, calls, arguments));
         add(redis, "replicate_commands", _ -> true);
         addForCaller(
-                redis, calls, "set_repl", arguments -> setReplication(state, calls, arguments));
+                state,
+                redis,
+                calls,
+                "set_repl",
+                arguments -> setReplication(state, calls, arguments));
         addForCaller(
-                redis, calls, "acl_check_cmd", arguments -> checkCommand(state, calls, arguments));
+                state,
+                redis,
+                calls,
+                "acl_check_cmd",
+                arguments -> checkCommand(state, calls, arguments));
         add(redis, "breakpoint", _ -> false);
         add(redis, "debug", _ -> LuaFunction.NONE);
         replaceProtectedCall(state);
@@ -78,15 +88,21 @@ final class RedisLibrary {
 
     /// Adds a function that the top level of a library cannot call. Redis does not have it there, which explains the error's text.
     private static void addForCaller(
-            LuaTable library, ScriptCalls calls, String name, Builtin.Body body) {
+            LuaState state, LuaTable library, ScriptCalls calls, String name, Builtin.Body body) {
         add(
                 library,
                 name,
                 arguments -> {
-                    if (!calls.hasCaller()) {
-                        throw nonexistent(name);
+                    if (calls.hasCaller()) {
+                        return body.run(arguments);
                     }
-                    return body.run(arguments);
+                    // An earlier release accepted these calls, and the libraries that it has stored
+                    // must still load.
+                    return switch (calls.loadsStoredLibrary() ? name : "") {
+                        case "setresp", "set_repl" -> LuaFunction.NONE;
+                        case "pcall" -> errorOfCommand(ScriptCalls.NOT_ALLOWED, state);
+                        default -> throw nonexistent(name);
+                    };
                 });
     }
 

@@ -20,6 +20,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs commands for scripts: `redis.call` and `redis.pcall`.
@@ -37,7 +38,7 @@ final class ScriptCalls {
             RespError.of("ERR Unknown Redis command called from script");
     private static final RespError WRONG_ARITY =
             RespError.of("ERR Wrong number of args calling Redis command from script");
-    private static final RespError NOT_ALLOWED =
+    static final RespError NOT_ALLOWED =
             RespError.of("ERR This Redis command is not allowed from script");
     private static final RespError NO_WRITES =
             RespError.of("ERR Write commands are not allowed from read-only scripts.");
@@ -59,6 +60,7 @@ final class ScriptCalls {
     private long firstLogOffset;
     private final CommandContext ctx;
     private final Client client;
+    private final BooleanSupplier loadsStoredLibrary;
     private final Args args;
     private final ReplyWriter reply = new ReplyWriter(PooledByteBufAllocator.DEFAULT);
     private final CommandReplies replies = new CommandReplies();
@@ -76,7 +78,8 @@ final class ScriptCalls {
     private boolean argumentsKept;
 
     /// @param client sends the commands
-    ScriptCalls(CommandContext ctx, Client client) {
+    ScriptCalls(CommandContext ctx, Client client, BooleanSupplier loadsStoredLibrary) {
+        this.loadsStoredLibrary = loadsStoredLibrary;
         this.ctx = ctx;
         this.client = client;
         this.args = new Args(ctx.keyspace().index(), ctx.services().clusterEnabled());
@@ -120,6 +123,10 @@ final class ScriptCalls {
     /// {@return whether a script or function runs, and not the top level of a library}
     boolean hasCaller() {
         return run != null;
+    }
+
+    boolean loadsStoredLibrary() {
+        return loadsStoredLibrary.getAsBoolean();
     }
 
     void replicateTo(ReplicationTargets targets) {

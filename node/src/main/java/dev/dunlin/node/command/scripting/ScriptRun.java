@@ -29,6 +29,9 @@ final class ScriptRun {
 
     boolean killed;
 
+    /// Whether it loads a library that came from a file or a primary.
+    boolean isStoredLibrary;
+
     ReplicationTargets targets = ReplicationTargets.ALL;
 
     /// The slot of the first key that it has declared or used; -1 until then.

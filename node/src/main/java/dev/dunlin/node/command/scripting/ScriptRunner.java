@@ -62,7 +62,7 @@ final class ScriptRunner {
 
     ScriptRunner(CommandContext ctx) {
         this.ctx = ctx;
-        this.calls = new ScriptCalls(ctx, client);
+        this.calls = new ScriptCalls(ctx, client, () -> running != null && running.isStoredLibrary);
     }
 
     @Nullable ScriptRun running() {
