@@ -59,19 +59,19 @@ final class ExpressionInstructions {
     ///
     /// @return the name of the table in error messages
     @Nullable String pushPlace(Expression place) {
-        switch (place) {
+        return switch (place) {
             case Expression.Global(LuaString name, int _) -> {
                 code.add(Opcode.GLOBALS);
                 code.push(name);
-                return null;
+                yield null;
             }
             case Expression.Index(Expression table, Expression key, int _) -> {
                 push(table);
                 push(key);
-                return function.describe(table);
+                yield function.describe(table);
             }
             default -> throw new IllegalStateException("not a global variable or an element");
-        }
+        };
     }
 
     // Values
