@@ -125,7 +125,7 @@ class ScriptMemoryTest {
                 "local s, t = ('x'):rep(3e4), {} while true do t[#t + 1] = s:sub(1, 1000) end",
                 "local t = {} while true do local c = coroutine.wrap(function() coroutine.yield() end) c() t[#t + 1] = c end",
                 "local function f(n) if n == 0 then coroutine.yield() else f(n - 1) end end local t = {} while true do local c = coroutine.wrap(f) c(1e4) t[#t + 1] = c end",
-                "return assert(loadstring('return {' .. ('{a=1},'):rep(6e5) .. '}'))()",
+                "error(select(2, loadstring('return {' .. ('{a=1},'):rep(6e5) .. '}')), 0)",
                 "return #('x'):rep(2e6):gsub('x+', ('%0'):rep(100))",
                 "local s = ('x'):rep(15e6) return #string.format('%s%s%s', s, s, s)",
                 "return #string.format('%q', ('\\0'):rep(15e6))",

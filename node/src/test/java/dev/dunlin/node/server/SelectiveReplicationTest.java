@@ -5,11 +5,13 @@ import static dev.dunlin.node.server.TestNodes.ask;
 import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,6 +141,7 @@ class SelectiveReplicationTest {
     }
 
     @Test
+    @Tag(Repetition.TAG)
     void
             givenAWriteThatNeedsAKeyThatWasNotReplicated_whenItFailsOnTheReplica_thenAFullSyncRepairsIt()
                     throws Exception {
