@@ -31,7 +31,7 @@ class CompatibilityTest {
                             "what tests need: `DIGEST`, `DIGEST-VALUE`, `OBJECT`, `SLEEP`, `SET-ACTIVE-EXPIRE`, `ERROR`, `RELOAD`, `LOADAOF`, `LOG`, `PANIC`, `ASSERT`, `PROTOCOL`, and [`POPULATE`](limits.md#debug-populate)"),
                     Map.entry(
                             "eval",
-                            "`redis.set_repl` [replicates more than it is asked to](limits.md#selective-replication) in lossless mode, and on a node with both replicas and an append-only file; `redis.breakpoint` and `redis.debug` do nothing; `server` is the same table as `redis`, without Valkey's version constants; in a transaction, a script without keys may use another slot than the transaction"),
+                            "`redis.set_repl` [replicates more than it is asked to](limits.md#selective-replication) in lossless mode, and on a node with both replicas and an append-only file; `redis.breakpoint` and `redis.debug` do nothing; `server` is the same table as `redis`, without Valkey's version constants, which Redis lacks too; weak tables, `string.dump` and [some details of Lua](limits.md#lua-that-differs-from-redis) differ; in a transaction, a script without keys may use another slot than the transaction"),
                     Map.entry(
                             "flushall",
                             "`SYNC` and `ASYNC` are the same: keys are gone at once, memory is freed in slices"),
@@ -80,7 +80,7 @@ class CompatibilityTest {
                     Map.entry("module|list", "lists the built-in features `bf` and `vectorset`"),
                     Map.entry(
                             "function|load",
-                            "the top level of a library may use Lua's standard libraries, which Redis refuses"),
+                            "the top level of a library may use Lua's standard libraries and read any field of `redis`, which Redis refuses, so that libraries and backups from earlier releases still load"),
                     Map.entry(
                             "xgroup|setid",
                             "an `ENTRIESREAD` above the number of added entries is kept, where Redis 8.8 lowers it"),
