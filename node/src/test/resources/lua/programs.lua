@@ -212,3 +212,136 @@ redis.setresp(3) redis.call('hset','h','a',1) return redis.call('hgetall','h'), 
 return redis.setresp(4)
 ---
 local t={} for i=1,9 do t[('long key '):rep(i)..i]=i end return t
+---
+local a
+for k in
+3
+do
+end
+---
+for i=
+'x',
+10
+do
+end
+---
+local a={}
+a.x.y
+=
+1
+---
+local a={}
+a.x.y={
+1,
+}
+---
+local a={}
+a.x.y,
+a.z
+=
+1,
+2
+---
+function
+foo()
+
+end
+---
+x
+=
+1
+---
+local a={
+[nil]=
+1,
+2}
+---
+return
+nope
++
+1
+---
+local a
+return a.x
+and 1
+---
+local a
+return type(
+a.x
+)
+---
+local a
+return type(a.x
+,
+1)
+---
+local a
+return (a.x
+)
+---
+local a
+return {
+a.x,
+}
+---
+local a
+return {
+a.x
+,
+1}
+---
+local a
+return {
+k=a.x
+,
+1}
+---
+local a
+return a.x
+:y()
+---
+local function f(n) if n==0 then return 'end',2 end return f(n-1) end return f(1e6)
+---
+local odd local function even(n,...) if n==0 then return true,... end return odd(n-1,...) end odd=function(n,...) if n==0 then return false,... end return even(n-1,...) end return even(1e5+1,1,nil,3)
+---
+local o={n=0} function o:f(a,b,c) if self.n==1e5 then return a,b,c end self.n=self.n+1 return self:f(b,c,a) end return o:f(1,2,3)
+---
+local t=setmetatable({},{__call=function(t,n) if n==0 then return 0 end return t(n-1) end}) return t(1e5)
+---
+local function id(...) return ... end local function f(...) return id(...) end local t={3,1,2} table.sort(t,function(a,b) return f(a<b) end) return t,f(),f(1),f(1,2),f(1,2,3),setmetatable({},{__index=function(_,k) return f(k) end}).x,f(1,2,3,4)
+---
+local function g() error('x',2) end
+local function f() return g() end
+f()
+---
+local function g() error('x',3) end
+local function f() return g() end
+f()
+---
+local function f()
+return error('x') end
+f()
+---
+local function f(a)
+return a(1) end
+f()
+---
+redis.call('sadd','unsorted','b','a','aa','c',10,9) return redis.call('sort','unsorted','by','_'),redis.call('sort_ro','unsorted','by','_','desc','limit',1,3,'get','#')
+---
+return redis.pcall('wait',1,0),redis.pcall('waitaof',0,1,0)
+---
+local o={} for w in string.gfind('a b','%a') do o[#o+1]=w end return o,string.gfind==string.gmatch
+---
+return load(function() return {} end)
+---
+return load(function() error({1}) end)
+---
+local i=0 return load(function() i=i+1 return ({'return ',12})[i] end)()
+---
+return pcall(error,'x',2)
+---
+local j=cjson.new() local before=j.decode_array_with_array_mt() j.decode_array_with_array_mt(true) local t=j.decode('[[],{},[1]]') return before,j.encode(t),getmetatable(t),getmetatable(t[2]),pcall(function() getmetatable(t).a=1 end)
+---
+local function a(t,v) return cjson.encode(setmetatable(t,{__is_cjson_array=v})) end return a({},true),a({1,2,a=3},1),a({},false),a({[1]=1,[100]=2},true)
+---
+local j=cjson.new() return j.decode_array_with_array_mt('on'),j.encode_keep_buffer('off'),j.encode_invalid_numbers('on'),j.encode_invalid_numbers('null'),pcall(function() j.encode_keep_buffer(1) end)

@@ -20,6 +20,9 @@ import java.util.concurrent.TimeUnit;
 /// A node of ours and a real server, with a client each. Either can become the other's replica. [#close] ends both.
 final class NodeAndRedis implements AutoCloseable {
     private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final String[] DIRECTIVES = {
+        "--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0"
+    };
 
     final RespConnection ours;
     final RespConnection theirs;
@@ -36,15 +39,12 @@ final class NodeAndRedis implements AutoCloseable {
 
     static NodeAndRedis start(Path folder) throws Exception {
         assumeTrue(ReferenceServer.isInstalled(), "redis-server is not installed");
-        return beside(
-                ReferenceServer.start(
-                        folder, "--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0"),
-                folder);
+        return beside(ReferenceServer.start(folder, DIRECTIVES), folder);
     }
 
     /// Starts a node beside Redis 8.8, or beside the server that `-Ddifferential.server` names.
     static NodeAndRedis startNewest(Path folder) throws Exception {
-        return beside(Judge.startNewest(folder), folder);
+        return beside(Judge.startNewest(folder, DIRECTIVES), folder);
     }
 
     private static NodeAndRedis beside(ReferenceServer redis, Path folder) throws Exception {

@@ -31,8 +31,6 @@ final class RedisLibrary {
     /// Marks an error that `errorstats` have already.
     static final LuaString COUNTED = LuaString.of("ignore_error_stats_update");
 
-    private static final int REPLICATION_ALL = 3;
-
     private static final int ERROR_BYTES_MAX = 64 * 1024;
 
     /// The log cuts longer messages.
@@ -56,17 +54,28 @@ final class RedisLibrary {
         // Valkey's name for the same table.
         state.globals.set(LuaString.of("server"), redis);
         addConstants(redis);
-        addForCaller(redis, calls, "call", arguments -> call(state, calls, arguments, true));
-        addForCaller(redis, calls, "pcall", arguments -> call(state, calls, arguments, false));
+        addForCaller(state, redis, calls, "call", arguments -> call(state, calls, arguments, true));
+        addForCaller(
+                state, redis, calls, "pcall", arguments -> call(state, calls, arguments, false));
         add(redis, "error_reply", arguments -> errorReply(state, arguments));
         add(redis, "status_reply", arguments -> statusReply(state, arguments));
         add(redis, "sha1hex", arguments -> sha1(state, arguments));
         add(redis, "log", arguments -> log(state, arguments));
-        addForCaller(redis, calls, "setresp", arguments -> setProtocol(state, calls, arguments));
-        add(redis, "replicate_commands", _ -> true);
-        addForCaller(redis, calls, "set_repl", arguments -> setReplication(state, arguments));
         addForCaller(
-                redis, calls, "acl_check_cmd", arguments -> checkCommand(state, calls, arguments));
+                state, redis, calls, "setresp", arguments -> setProtocol(state, calls, arguments));
+        add(redis, "replicate_commands", _ -> true);
+        addForCaller(
+                state,
+                redis,
+                calls,
+                "set_repl",
+                arguments -> setReplication(state, calls, arguments));
+        addForCaller(
+                state,
+                redis,
+                calls,
+                "acl_check_cmd",
+                arguments -> checkCommand(state, calls, arguments));
         add(redis, "breakpoint", _ -> false);
         add(redis, "debug", _ -> LuaFunction.NONE);
         replaceProtectedCall(state);
@@ -79,15 +88,21 @@ final class RedisLibrary {
 
     /// Adds a function that the top level of a library cannot call. Redis does not have it there, which explains the error's text.
     private static void addForCaller(
-            LuaTable library, ScriptCalls calls, String name, Builtin.Body body) {
+            LuaState state, LuaTable library, ScriptCalls calls, String name, Builtin.Body body) {
         add(
                 library,
                 name,
                 arguments -> {
-                    if (!calls.hasCaller()) {
-                        throw nonexistent(name);
+                    if (calls.hasCaller()) {
+                        return body.run(arguments);
                     }
-                    return body.run(arguments);
+                    // An earlier release accepted these calls, and the libraries that it has stored
+                    // must still load.
+                    return switch (calls.loadsStoredLibrary() ? name : "") {
+                        case "setresp", "set_repl" -> LuaFunction.NONE;
+                        case "pcall" -> errorOfCommand(ScriptCalls.NOT_ALLOWED, state);
+                        default -> throw nonexistent(name);
+                    };
                 });
     }
 
@@ -96,11 +111,10 @@ final class RedisLibrary {
         for (int i = 0; i < levels.size(); i++) {
             redis.set(LuaString.of(levels.get(i)), (double) i);
         }
-        redis.set(LuaString.of("REPL_NONE"), 0.0);
-        redis.set(LuaString.of("REPL_AOF"), 1.0);
-        redis.set(LuaString.of("REPL_SLAVE"), 2.0);
-        redis.set(LuaString.of("REPL_REPLICA"), 2.0);
-        redis.set(LuaString.of("REPL_ALL"), (double) REPLICATION_ALL);
+        for (ReplicationTargets targets : ReplicationTargets.values()) {
+            redis.set(LuaString.of("REPL_" + targets), (double) targets.flags);
+        }
+        redis.set(LuaString.of("REPL_SLAVE"), (double) ReplicationTargets.REPLICA.flags);
         redis.set(LuaString.of("REDIS_VERSION"), LuaString.of(Version.REDIS));
         int number = 0;
         for (String part : Version.REDIS.split("\\.", -1)) {
@@ -131,7 +145,7 @@ final class RedisLibrary {
             LuaState state, ScriptCalls calls, Arguments arguments, boolean raise) {
         // A call counts as many Lua steps.
         state.steps(20);
-        Object result = state.onScriptThread(() -> calls.call(arguments.all()));
+        Object result = calls.call(arguments.all());
         if (!(result instanceof RespError error)) {
             return result;
         }
@@ -230,31 +244,29 @@ final class RedisLibrary {
         return LuaFunction.NONE;
     }
 
-    /// There is one log for replicas and the append-only file, so what a script has done is always in both.
-    private static Object setReplication(LuaState state, Arguments arguments) {
+    private static Object setReplication(LuaState state, ScriptCalls calls, Arguments arguments) {
         if (arguments.count() != 1) {
             throw failure("redis.set_repl() requires one argument.", state);
         }
-        double flags = arguments.number(0);
-        if (flags < 0 || flags > REPLICATION_ALL) {
-            throw failure(
-                    "Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.",
-                    state);
+        // As in Redis, what is not a number counts as 0.
+        Double number = LuaNumbers.convert(arguments.get(0));
+        int flags = number == null ? 0 : LuaNumbers.toInt(number);
+        for (ReplicationTargets targets : ReplicationTargets.values()) {
+            if (targets.flags == flags) {
+                calls.replicateTo(targets);
+                return LuaFunction.NONE;
+            }
         }
-        if (flags != REPLICATION_ALL) {
-            throw failure(
-                    "a command always goes to replicas and to the append-only file: only"
-                            + " redis.REPL_ALL is possible",
-                    state);
-        }
-        return LuaFunction.NONE;
+        throw failure(
+                "Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.",
+                state);
     }
 
     private static Object checkCommand(LuaState state, ScriptCalls calls, Arguments arguments) {
         if (arguments.count() == 0) {
             throw failure("Please specify at least one argument for this redis lib call", state);
         }
-        Object allowed = state.onScriptThread(() -> calls.isAllowed(arguments.all()));
+        Object allowed = calls.isAllowed(arguments.all());
         if (allowed == null) {
             throw failure("Invalid command passed to redis.acl_check_cmd()", state);
         }
@@ -269,19 +281,21 @@ final class RedisLibrary {
         }
         state.globals.set(
                 name,
-                new Builtin(
-                        "pcall",
-                        arguments -> {
-                            Object results = original.callAll(arguments.all());
-                            if (LuaFunction.first(results) instanceof Boolean success
-                                    && !success
-                                    && LuaFunction.result(results, 1) instanceof LuaTable error) {
-                                return error.get(ERR) instanceof LuaString text
-                                        ? new Object[] {false, text}
-                                        : new Object[] {false, error, error.get(ERR)};
-                            }
-                            return results;
-                        }));
+                // Not a builtin, which would be one more level for `error`.
+                new LuaFunction() {
+                    @Override
+                    public @Nullable Object callAll(Object[] arguments) {
+                        Object results = original.callAll(arguments);
+                        if (LuaFunction.first(results) instanceof Boolean success
+                                && !success
+                                && LuaFunction.result(results, 1) instanceof LuaTable error) {
+                            return error.get(ERR) instanceof LuaString text
+                                    ? new Object[] {false, text}
+                                    : new Object[] {false, error, error.get(ERR)};
+                        }
+                        return results;
+                    }
+                });
     }
 
     private static void protect(LuaState state) {

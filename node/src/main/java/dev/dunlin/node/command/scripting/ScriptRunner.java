@@ -62,7 +62,7 @@ final class ScriptRunner {
 
     ScriptRunner(CommandContext ctx) {
         this.ctx = ctx;
-        this.calls = new ScriptCalls(ctx, client);
+        this.calls = new ScriptCalls(ctx, client, () -> running != null && running.isStoredLibrary);
     }
 
     @Nullable ScriptRun running() {
@@ -90,6 +90,7 @@ final class ScriptRunner {
         requireAllowed(run);
         client.runsScriptOf(caller);
         client.database(caller.database());
+        client.logOffset(caller.logOffset());
         client.readOnly(caller.readOnly());
         client.asking(caller.asking());
         client.importSource(caller.importSource());

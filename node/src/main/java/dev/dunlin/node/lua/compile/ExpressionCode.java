@@ -23,9 +23,6 @@ final class ExpressionCode {
     /// A constructor with at least this many elements that are all constants is written as one constant.
     private static final int LITERALS_MIN = 32;
 
-    /// How many elements of a table constructor are set together.
-    private static final int WAITING_MAX = 50;
-
     private final CodeBuilder code;
     private final FunctionBody function;
     private final Constants constants;
@@ -33,6 +30,7 @@ final class ExpressionCode {
     private final Map<Variable, Integer> slots = new HashMap<>();
     private final int stateSlot;
     private int nextSlot;
+    private int expressions;
 
     /// @param firstSlot the first one after the parameters; it is for the state
     ExpressionCode(
@@ -119,7 +117,7 @@ final class ExpressionCode {
 
     /// Pushes the value as an object; of several values only the first.
     void push(Expression expression) {
-        state.step();
+        count();
         if (expression instanceof Expression.Numeral(double value)) {
             constants.push(code, function.constant(value));
             return;
@@ -142,14 +140,14 @@ final class ExpressionCode {
             }
             case Expression.Index(Expression table, Expression key, int line) -> {
                 push(table);
-                index(pushKey(key), describe(table), line);
+                index(pushKey(key), function.describe(table), line);
             }
             case Expression.Single(Expression inner) -> push(inner);
             case Expression.Function(FunctionBody body) -> closure(body);
-            case Expression.Table(List<Expression.Field> fields, int line) -> table(fields, line);
+            case Expression.Table table -> table(table);
             case Expression.Negative(Expression operand, int line) -> {
                 push(operand);
-                operator("negate", 1, describe(operand), line);
+                operator("negate", 1, function.describe(operand), line);
             }
             case Expression.Binary binary -> binary(binary);
             case Expression.And(Expression left, Expression right) -> either(left, right, false);
@@ -167,6 +165,7 @@ final class ExpressionCode {
 
     /// Pushes a value that is certainly a number.
     void pushNumber(Expression expression) {
+        count();
         switch (expression) {
             case Expression.Numeral(double value) -> code.loadConstant(function.constant(value));
             case Expression.Local(Variable variable) -> code.dload(slotOf(variable));
@@ -177,7 +176,7 @@ final class ExpressionCode {
             }
             case Expression.Length(Expression operand, int line) -> {
                 push(operand);
-                text(describe(operand));
+                text(function.describe(operand));
                 code.lineNumber(line);
                 code.invokestatic(
                         Names.OPS,
@@ -191,6 +190,11 @@ final class ExpressionCode {
             }
             default -> throw new IllegalStateException("not a number");
         }
+    }
+
+    private void count() {
+        state.step();
+        ClassLimits.checkMethod(code, ++expressions);
     }
 
     private void calculate(Expression.Operator operator) {
@@ -241,18 +245,18 @@ final class ExpressionCode {
     }
 
     /// Sets a global variable or an element to the value of an expression.
-    void assign(Expression target, Expression value) {
+    void assign(Expression target, Expression value, int line) {
         switch (target) {
-            case Expression.Global(LuaString name, int line) -> {
+            case Expression.Global(LuaString name, int _) -> {
                 pushGlobal(name);
                 push(value);
                 setIndex(Names.TEXT, null, line);
             }
-            case Expression.Index(Expression table, Expression key, int line) -> {
+            case Expression.Index(Expression table, Expression key, int _) -> {
                 push(table);
                 ClassDesc type = pushKey(key);
                 push(value);
-                setIndex(type, describe(table), line);
+                setIndex(type, function.describe(table), line);
             }
             default -> throw new IllegalStateException("not a global variable or an element");
         }
@@ -271,27 +275,6 @@ final class ExpressionCode {
         } else {
             code.loadConstant(text);
         }
-    }
-
-    /// {@return the name of an operand in error messages, null when it has no name}
-    @Nullable String describe(Expression operand) {
-        return switch (operand) {
-            case Expression.Local(Variable variable) ->
-                    (variable.owner == function ? "local '" : "upvalue '") + variable.name + "'";
-            case Expression.Global(LuaString name, int _) -> "global '" + name + "'";
-            case Expression.Index(Expression _, Expression key, int _) ->
-                    "field '" + (key instanceof Expression.Text(LuaString name) ? name : "?") + "'";
-            default -> null;
-        };
-    }
-
-    private @Nullable String describeAll(List<Expression> operands) {
-        var lines = new StringBuilder();
-        for (int i = 0; i < operands.size(); i++) {
-            String line = describe(operands.get(i));
-            lines.append(i == 0 ? "" : "\n").append(line == null ? "" : line);
-        }
-        return lines.length() < operands.size() ? null : lines.toString();
     }
 
     /// Calls an operator with a state and names; its operands are on the stack.
@@ -314,32 +297,19 @@ final class ExpressionCode {
                 operator(
                         binary.operator().name().toLowerCase(java.util.Locale.ROOT),
                         2,
-                        describeAll(List.of(binary.left(), binary.right())),
+                        function.describeAll(List.of(binary.left(), binary.right())),
                         binary.line());
             }
             default -> truth(binary);
         }
     }
 
-    /// Joins a whole chain at once; `a .. b .. c` is read as `a .. (b .. c)`.
+    /// Joins a whole chain at once.
     private void concat(Expression.Binary binary) {
-        var operands = new ArrayList<Expression>();
-        Expression rest = binary;
-        while (rest
-                        instanceof
-                        Expression.Binary(
-                                Expression.Operator operator,
-                                Expression left,
-                                Expression right,
-                                int _)
-                && operator == Expression.Operator.CONCAT) {
-            operands.add(left);
-            rest = right;
-        }
-        operands.add(rest);
+        List<Expression> operands = binary.chain();
         array(operands);
         pushState();
-        text(describeAll(operands));
+        text(function.describeAll(operands));
         code.lineNumber(binary.line());
         code.invokestatic(
                 Names.OPS,
@@ -499,11 +469,16 @@ final class ExpressionCode {
 
     /// Pushes all values of an expression, in the form in which functions return them.
     void pushAll(Expression expression) {
+        pushAll(expression, false);
+    }
+
+    /// @param tail whether a call is left to the caller of this function; see [dev.dunlin.node.lua.PendingCall]
+    void pushAll(Expression expression, boolean tail) {
         switch (expression) {
             case Expression.Dots _ -> code.aload(function.parameters.size() + 1);
             case Expression.Call(Expression callee, List<Expression> arguments, int line) -> {
                 push(callee);
-                call(arguments, 0, describe(callee), line);
+                call(arguments, 0, function.describe(callee), line, tail);
             }
             case Expression.MethodCall(
                             Expression object,
@@ -513,9 +488,9 @@ final class ExpressionCode {
                 push(object);
                 code.dup();
                 constants.push(code, name);
-                index(Names.TEXT, describe(object), line);
+                index(Names.TEXT, function.describe(object), line);
                 code.swap();
-                call(arguments, 1, "method '" + name + "'", line);
+                call(arguments, 1, "method '" + name + "'", line, tail);
             }
             default -> push(expression);
         }
@@ -524,10 +499,11 @@ final class ExpressionCode {
     /// Calls the function that is on the stack.
     ///
     /// @param pushed how many arguments are already there, 0 or 1
-    private void call(List<Expression> arguments, int pushed, @Nullable String what, int line) {
+    private void call(
+            List<Expression> arguments, int pushed, @Nullable String what, int line, boolean tail) {
         int count = pushed + arguments.size();
         boolean open = !arguments.isEmpty() && arguments.getLast().hasManyValues();
-        if (!open && count <= DIRECT_MAX) {
+        if (!tail && !open && count <= DIRECT_MAX) {
             arguments.forEach(this::push);
             operator("call", count + 1, what, line);
             return;
@@ -544,8 +520,8 @@ final class ExpressionCode {
         text(what);
         code.lineNumber(line);
         code.invokestatic(
-                Names.OPS,
-                "callAll",
+                tail ? Names.PENDING_CALL : Names.OPS,
+                tail ? "of" : "callAll",
                 MethodTypeDesc.of(
                         Names.OBJECT, Names.OBJECT, Names.OBJECTS, Names.STATE, Names.STRING));
     }
@@ -595,18 +571,14 @@ final class ExpressionCode {
 
     // Table constructors
 
-    private void table(List<Expression.Field> fields, int line) {
-        boolean open =
-                !fields.isEmpty()
-                        && fields.getLast().key() == null
-                        && fields.getLast().value().hasManyValues();
-        int elements =
-                (int) fields.stream().filter(field -> field.key() == null).count() - (open ? 1 : 0);
-        int others = (int) fields.stream().filter(field -> field.key() != null).count();
+    private void table(Expression.Table table) {
+        List<Expression.Field> fields = table.fields();
+
         code.new_(Names.TABLE).dup();
         pushState();
-        code.loadConstant(sizeHint(elements)).loadConstant(sizeHint(others));
-        code.lineNumber(line);
+        code.loadConstant(Expression.Table.sizeHint(table.elements()));
+        code.loadConstant(Expression.Table.sizeHint(table.keys()));
+        code.lineNumber(table.line());
         code.invokespecial(
                 Names.TABLE,
                 "<init>",
@@ -615,14 +587,11 @@ final class ExpressionCode {
             literals(fields);
             return;
         }
-        fill(fields, elements, line);
+        fill(fields, table.elements());
     }
 
-    /// Sets elements with keys at once. The others are kept back and then set together, fifty at a time, as in Lua: an element
-    /// without a key replaces an earlier one with the same number as its key.
-    ///
-    /// @param elements how many elements without a key have exactly one value; the one after these has all values of a call
-    private void fill(List<Expression.Field> fields, int elements, int line) {
+    /// Sets elements with keys at once, and the others in groups.
+    private void fill(List<Expression.Field> fields, int elements) {
         int used = usedSlots();
         int waiting = 0;
         int index = 1;
@@ -631,7 +600,7 @@ final class ExpressionCode {
                 code.dup();
                 push(field.key());
                 push(field.value());
-                code.lineNumber(line);
+                code.lineNumber(field.line());
                 code.invokevirtual(
                         Names.TABLE,
                         "set",
@@ -651,7 +620,7 @@ final class ExpressionCode {
             } else {
                 push(field.value());
                 code.astore(takeSlots(1));
-                if (++waiting == WAITING_MAX) {
+                if (++waiting == Expression.Table.WAITING_MAX) {
                     setWaiting(used, waiting, index);
                     index += waiting;
                     waiting = 0;
@@ -695,16 +664,5 @@ final class ExpressionCode {
         code.dup();
         constants.push(code, pairs);
         code.invokevirtual(Names.TABLE, "setPairs", MethodTypeDesc.of(Names.VOID, Names.OBJECTS));
-    }
-
-    /// {@return the size rounded up as in Lua, which keeps it in a byte} The order of the elements depends on it.
-    private static int sizeHint(int size) {
-        int mantissa = size;
-        int exponent = 0;
-        while (mantissa >= 16) {
-            mantissa = (mantissa + 1) >> 1;
-            exponent++;
-        }
-        return mantissa << exponent;
     }
 }

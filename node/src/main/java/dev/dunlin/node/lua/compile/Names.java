@@ -9,6 +9,8 @@ import dev.dunlin.node.lua.LuaState;
 import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.lua.LuaTable;
 import dev.dunlin.node.lua.Ops;
+import dev.dunlin.node.lua.PendingCall;
+import dev.dunlin.node.lua.Routine;
 import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
@@ -33,8 +35,11 @@ final class Names {
     static final ClassDesc TABLE = of(LuaTable.class);
     static final ClassDesc FUNCTION = of(LuaFunction.class);
     static final ClassDesc CLOSURE = of(Closure.class);
+    static final ClassDesc PENDING_CALL = of(PendingCall.class);
     static final ClassDesc CELL = of(Cell.class);
     static final ClassDesc ITERATION = of(Iteration.class);
+    static final ClassDesc SOURCE = of(Source.class);
+    static final ClassDesc ROUTINES = of(Routine[].class);
     static final ClassDesc START = of(Compiler.Start.class);
 
     /// What the class file writer has to know to find common superclasses. Without it, it would search for class files.

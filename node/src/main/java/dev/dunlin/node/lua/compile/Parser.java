@@ -15,7 +15,7 @@ final class Parser {
     private static final int VARIABLES_MAX = 200;
     private static final int OUTER_VARIABLES_MAX = 255;
 
-    /// Chains of operators, suffixes and `elseif` are compiled by recursion. A function with more of them is too long for the JVM anyway.
+    /// Chains of operators, suffixes and `elseif` are compiled by recursion. This many may lie on one path through the tree.
     private static final int LINKS_MAX = 32_768;
 
     private static final int UNARY_PRIORITY = 8;
@@ -52,6 +52,7 @@ final class Parser {
         parser.lexer.next();
         parser.function.statements = parser.block();
         parser.require(Token.EOF);
+        parser.function.lastLine = parser.lexer.line();
         return parser.functions;
     }
 
@@ -113,7 +114,7 @@ final class Parser {
 
     private void countLink() {
         if (++links > LINKS_MAX) {
-            throw tooMany(LINKS_MAX, "operations");
+            throw tooMany(LINKS_MAX, "operations in one expression or branches in one if");
         }
     }
 
@@ -188,8 +189,10 @@ final class Parser {
         enter();
         var statements = new ArrayList<Statement>();
         boolean last = false;
+        int outerLinks = links;
         while (!last && !endsBlock()) {
             Statement statement = statement();
+            links = outerLinks;
             last = statement instanceof Statement.Return || statement instanceof Statement.Break;
             statements.add(statement);
             takeIf(Token.SEMICOLON);
@@ -237,7 +240,9 @@ final class Parser {
                 lexer.next();
                 List<Expression> values =
                         endsBlock() || is(Token.SEMICOLON) ? List.of() : expressions();
-                yield new Statement.Return(values, line);
+                var result = new Statement.Return(values, line);
+                function.hasTailCall |= result.isTailCall();
+                yield result;
             }
             case BREAK -> {
                 lexer.next();
@@ -246,7 +251,7 @@ final class Parser {
                 }
                 yield new Statement.Break();
             }
-            default -> expressionStatement(line);
+            default -> expressionStatement();
         };
     }
 
@@ -260,7 +265,9 @@ final class Parser {
     private Statement ifStatement(int line) {
         countLink();
         lexer.next();
+        int branches = links;
         Expression condition = expression();
+        links = branches;
         take(Token.THEN);
         List<Statement> body = block();
         List<Statement> otherwise = List.of();
@@ -281,8 +288,8 @@ final class Parser {
         int before = visible.size();
         Statement loop =
                 switch (lexer.token()) {
-                    case ASSIGN -> countingLoop(first, line);
-                    case COMMA, IN -> iteratingLoop(first, line);
+                    case ASSIGN -> countingLoop(first);
+                    case COMMA, IN -> iteratingLoop(first);
                     default -> throw lexer.error("'=' or 'in' expected");
                 };
         hideFrom(before);
@@ -290,25 +297,27 @@ final class Parser {
         return loop;
     }
 
-    private Statement countingLoop(LuaString name, int line) {
+    private Statement countingLoop(LuaString name) {
         lexer.next();
         Expression start = expression();
         take(Token.COMMA);
         Expression limit = expression();
         Expression step = takeIf(Token.COMMA) ? expression() : null;
         take(Token.DO);
+        int line = lexer.lastLine();
         Variable variable = declare(name);
         variable.values.add(new Expression.Numeral(0));
         show(variable);
         return new Statement.CountingLoop(variable, start, limit, step, loopBody(), line);
     }
 
-    private Statement iteratingLoop(LuaString first, int line) {
+    private Statement iteratingLoop(LuaString first) {
         var names = new ArrayList<>(List.of(first));
         while (takeIf(Token.COMMA)) {
             names.add(takeName());
         }
         take(Token.IN);
+        int line = lexer.line();
         List<Expression> values = expressions();
         take(Token.DO);
         List<Variable> variables = names.stream().map(this::declare).toList();
@@ -361,7 +370,7 @@ final class Parser {
         return new Statement.Declaration(variables, values, line);
     }
 
-    private Statement expressionStatement(int line) {
+    private Statement expressionStatement() {
         Expression first = suffixed();
         if (first instanceof Expression.Call || first instanceof Expression.MethodCall) {
             return new Statement.Call(first);
@@ -379,7 +388,7 @@ final class Parser {
         for (int i = 0; i < targets.size(); i++) {
             noteAssignment(targets.get(i), i < values.size() ? values.get(i) : null);
         }
-        return new Statement.Assignment(targets, values, line);
+        return new Statement.Assignment(targets, values, lexer.lastLine());
     }
 
     private Expression assignable(Expression target) {
@@ -402,7 +411,6 @@ final class Parser {
         var body = new FunctionBody(functions.size(), function, line);
         functions.add(body);
         int outerLoops = loops;
-        int outerLinks = links;
         int before = visible.size();
         function = body;
         loops = 0;
@@ -437,7 +445,6 @@ final class Parser {
         hideFrom(before);
         function = outerOf(body);
         loops = outerLoops;
-        links = outerLinks;
         takeClosing(Token.END, Token.FUNCTION, line);
         return body;
     }
@@ -453,10 +460,16 @@ final class Parser {
 
     private List<Expression> expressions() {
         var all = new ArrayList<Expression>();
-        do {
+        all.add(expression());
+        while (takeIf(Token.COMMA)) {
+            readLast(all);
             all.add(expression());
-        } while (takeIf(Token.COMMA));
+        }
         return all;
+    }
+
+    private void readLast(List<Expression> all) {
+        all.add(all.removeLast().readAt(lexer.lastLine()));
     }
 
     private Expression expression() {
@@ -487,6 +500,7 @@ final class Parser {
         while (priority != null && priority.left > limit) {
             Token operator = lexer.token();
             lexer.next();
+            left = left.readAt(lexer.lastLine());
             Expression right = expression(priority.right);
             left = binary(operator, left, right, lexer.lastLine());
             if (!(left instanceof Expression.Numeral)) {
@@ -624,7 +638,9 @@ final class Parser {
                     lexer.next();
                     LuaString name = takeName();
                     int line = lexer.line();
-                    left = new Expression.MethodCall(left, name, arguments(), line);
+                    left =
+                            new Expression.MethodCall(
+                                    left.readAt(lexer.lastLine()), name, arguments(), line);
                 }
                 case OPEN, STRING, OPEN_BRACE -> {
                     int line = lexer.line();
@@ -647,7 +663,7 @@ final class Parser {
         if (takeIf(Token.OPEN)) {
             Expression inner = expression();
             takeClosing(Token.CLOSE, Token.OPEN, line);
-            return new Expression.Single(inner);
+            return new Expression.Single(inner.readAt(lexer.lastLine()));
         }
         throw lexer.error("unexpected symbol");
     }
@@ -668,6 +684,9 @@ final class Parser {
                 lexer.next();
                 List<Expression> all = is(Token.CLOSE) ? List.of() : expressions();
                 takeClosing(Token.CLOSE, Token.OPEN, line);
+                if (!all.isEmpty()) {
+                    readLast(all);
+                }
                 yield all;
             }
             default -> throw lexer.error("function arguments expected");
@@ -678,14 +697,28 @@ final class Parser {
         int line = lexer.line();
         take(Token.OPEN_BRACE);
         var fields = new ArrayList<Expression.Field>();
+        int outerLinks = links;
+        int longest = links;
         while (!is(Token.CLOSE_BRACE)) {
+            readLastElement(fields);
+            links = outerLinks;
             fields.add(field());
+            longest = Math.max(longest, links);
             if (!takeIf(Token.COMMA) && !takeIf(Token.SEMICOLON)) {
                 break;
             }
         }
+        links = longest;
         takeClosing(Token.CLOSE_BRACE, Token.OPEN_BRACE, line);
-        return new Expression.Table(fields, line);
+        readLastElement(fields);
+        return new Expression.Table(List.copyOf(fields), line);
+    }
+
+    private void readLastElement(List<Expression.Field> fields) {
+        if (!fields.isEmpty() && fields.getLast().key() == null) {
+            int line = lexer.lastLine();
+            fields.add(new Expression.Field(null, fields.removeLast().value().readAt(line), line));
+        }
     }
 
     private Expression.Field field() {
@@ -699,6 +732,6 @@ final class Parser {
         if (key != null) {
             take(Token.ASSIGN);
         }
-        return new Expression.Field(key, expression());
+        return new Expression.Field(key, expression(), lexer.lastLine());
     }
 }
