@@ -65,6 +65,11 @@ public interface SlotMigrations {
     /// Deletes what a migration has left of a slot, because an operator opens it for keys that MIGRATE sends.
     void opened(int slot);
 
+    /// Deletes the keys of slots that this node does not serve, and logs that with DEL.
+    ///
+    /// @throws CommandException when a migration still needs some of these keys
+    void trim(SlotSet slots);
+
     /// Pauses outgoing migrations when they have reached a state, so that a test can cause a fault
     /// there.
     ///

@@ -2,7 +2,6 @@
 package dev.dunlin.node.keyspace;
 
 import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.DebugAllocator;
 import dev.dunlin.node.offheap.Entry;
@@ -181,7 +180,7 @@ public final class Keyspace implements AutoCloseable {
         for (Database database : databases) {
             database.clear();
         }
-        moving.slots(SlotSet.EMPTY);
+        moving.clear();
     }
 
     /// {@return how many keys a slot has in all databases}

@@ -10,11 +10,13 @@ import dev.dunlin.node.command.SlotMigrationInfo;
 import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.command.Watches;
 import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.log.WriteLog;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.resp.RespError;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import java.util.List;
@@ -124,6 +126,18 @@ public final class SlotMigrator implements SlotMigrations {
                 && !cluster.hasRecord()) {
             oldCopies.deleteNow(slot);
         }
+    }
+
+    @Override
+    public void trim(SlotSet slots) {
+        SlotSet inUse = slotsInUse();
+        for (int slot = slots.next(0); slot >= 0; slot = slots.next(slot + 1)) {
+            if (inUse.contains(slot) || !cluster.view().inSync().mayDelete(slot)) {
+                throw new CommandException(
+                        RespError.of("ERR the slot " + slot + " is being migrated"));
+            }
+        }
+        slots.forEach(oldCopies::deleteNow);
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /// The real servers with which a node's replies are compared. `bin/dev setup` installs them.
-enum Judge {
+public enum Judge {
     REDIS_8_8(fromCondaForge("redis-server", "8.8.0")),
     VALKEY_9_1(fromCondaForge("valkey-server", "9.1.0")),
     /// Debian's, from the PATH.
@@ -32,10 +32,15 @@ enum Judge {
     }
 
     /// Starts the server, or skips the calling test and says why.
-    ReferenceServer start(Path folder, String... directives) throws IOException {
+    public ReferenceServer start(Path folder, String... directives) throws IOException {
         assumeTrue(
                 ReferenceServer.isInstalled(program),
                 "not compared with " + this + ": " + program + " is missing; run bin/dev setup");
         return ReferenceServer.startProgram(program, folder, directives);
+    }
+
+    /// {@return the redis-cli that belongs to the server}
+    public String cli() {
+        return Path.of(program).resolveSibling("redis-cli").toString();
     }
 }

@@ -54,6 +54,7 @@ final class CommandShapes {
             client|capa { S }
             client|durability ON|OFF
             cluster|slot-load [ MEMORY ]
+            trimslots RANGES # { I I }
             storedconfig|apply,storedconfig|check S
             hotkeys|start METRICS 2 CPU NET [ COUNT I ] [ DURATION I ] [ SAMPLE I ] [ SLOTS # { I } ]
             client|import-source OFF|S

@@ -29,8 +29,8 @@ final class SlotLoad implements AutoCloseable {
     private volatile boolean ended;
     private volatile String fault = "";
 
-    SlotLoad(Node cluster, Node single, int databases, long seed) {
-        this.firstPort = cluster.port();
+    SlotLoad(int firstPort, Node single, int databases, long seed) {
+        this.firstPort = firstPort;
         this.singlePort = single.port();
         this.databases = databases;
         this.random = new Random(seed);

@@ -61,7 +61,7 @@ class SlotMigrationTest {
         nodes.add(single);
         Node first = nodes.get(0);
         Node second = nodes.get(1);
-        try (var load = new SlotLoad(first, single, 2, Seeds.LONG_RUN)) {
+        try (var load = new SlotLoad(first.port(), single, 2, Seeds.LONG_RUN)) {
             load.awaitWrites(1500);
             for (int i = 0; i < 2; i++) {
                 move(first, second, "0", "8000");

@@ -59,6 +59,7 @@ public final class ClusterCommands {
         command("asking",      1,   ClusterCommands::asking,    "connection", FAST),
         command("readonly",    1,   ClusterCommands::readOnly,  "connection", LOADING, STALE, FAST),
         command("readwrite",   1,   ClusterCommands::readWrite, "connection", LOADING, STALE, FAST),
+        command("trimslots",  -5,   SlotMigrationCommands::trimSlots, "keyspace dangerous", WRITE),
         container("cluster",  -2,   "", subcommands()));
     }
 
@@ -155,14 +156,10 @@ public final class ClusterCommands {
         }
     }
 
-    private static int slotAt(Args args, int argument) {
-        return args.intAt(argument, 0, Slot.COUNT - 1, RespError.INVALID_SLOT);
-    }
-
     private static List<SlotRange> singles(Args args) {
         List<SlotRange> ranges = new ArrayList<>();
         for (int i = 2; i < args.count(); i++) {
-            int slot = slotAt(args, i);
+            int slot = SlotArguments.slot(args, i);
             ranges.add(new SlotRange(slot, slot));
         }
         return ranges;
@@ -175,17 +172,7 @@ public final class ClusterCommands {
         }
         List<SlotRange> ranges = new ArrayList<>();
         for (int i = 2; i < args.count(); i += 2) {
-            int first = slotAt(args, i);
-            int last = slotAt(args, i + 1);
-            if (first > last) {
-                throw new CommandException(
-                        RespError.of(
-                                "ERR start slot number "
-                                        + first
-                                        + " is greater than end slot number "
-                                        + last));
-            }
-            ranges.add(new SlotRange(first, last));
+            ranges.add(SlotArguments.range(args, i));
         }
         return ranges;
     }
@@ -284,7 +271,7 @@ public final class ClusterCommands {
                     RespError.subcommandSyntax(
                             RespError.quoted(args.copy(1), args.bytes(1)), "CLUSTER"));
         }
-        int slot = slotAt(args, 2);
+        int slot = SlotArguments.slot(args, 2);
         if (args.count() == 4 && !args.is(3, "sync") && !args.is(3, "async")) {
             throw new CommandException(RespError.SYNTAX);
         }
@@ -412,7 +399,7 @@ public final class ClusterCommands {
         }
         member(ctx);
         SlotMigrationCommands.checkThatNoSlotMoves(ctx);
-        int slot = slotAt(args, 2);
+        int slot = SlotArguments.slot(args, 2);
         ClusterCommand command;
         if (args.is(3, "migrating") && args.count() == 5) {
             command = new ClusterCommand.SetSlotMigrating(slot, args.text(4));

@@ -11,13 +11,10 @@ import static dev.dunlin.node.command.args.Flag.NO_ASYNC_LOADING;
 import static dev.dunlin.node.command.args.Flag.NO_MULTI;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
-import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.keyspace.MigratingSlots;
 import dev.dunlin.node.replication.Failover;
 import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.PsyncHandshake;
@@ -40,10 +37,6 @@ public final class ReplicationCommands {
     private static final RespError FAILING_OVER =
             RespError.of("ERR REPLICAOF not allowed while failing over.");
     private static final RespError INVALID_PORT = RespError.of("ERR Invalid master port");
-
-    /// Marks migrating slots in the replication log. Every Redis and Valkey accepts unknown
-    /// capabilities, in the stream to replicas and in files, and ignores them.
-    private static final String MOVING_SLOTS = MigratingSlots.NAME + ":";
 
     private ReplicationCommands() {}
 
@@ -88,8 +81,8 @@ public final class ReplicationCommands {
             throw new CommandException(RespError.SYNTAX);
         }
         if (ctx.client().fromPrimary()) {
-            if (args.count() == 3 && args.text(2).startsWith(MOVING_SLOTS)) {
-                readMigratingSlots(ctx, args.text(2).substring(MOVING_SLOTS.length()));
+            if (args.count() == 3) {
+                PrimaryNotices.capability(ctx, args.text(2));
             }
             return;
         }
@@ -104,16 +97,6 @@ public final class ReplicationCommands {
                         .replication()
                         .replconf(ctx.client().link().replicaSession(), words(args, 1));
         line.ifPresent(text -> answer(text, reply));
-    }
-
-    private static void readMigratingSlots(CommandContext ctx, String text) {
-        MigratingSlots migrating = ctx.keyspace().moving();
-        SlotSet before = migrating.slots();
-        migrating.read(text);
-        ClusterMember member = ctx.services().cluster();
-        if (member != null) {
-            member.copiedByPrimary(migrating.slots().minus(before));
-        }
     }
 
     /// A replica in a cluster asks whether this node is the one that it should follow.

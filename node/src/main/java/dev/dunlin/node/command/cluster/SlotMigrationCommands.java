@@ -193,6 +193,33 @@ final class SlotMigrationCommands {
         reply.integer(value);
     }
 
+    /// `TRIMSLOTS RANGES count first last ...` deletes the keys of slots that this shard does not serve.
+    static void trimSlots(CommandContext ctx, Args args, ReplyWriter reply) {
+        if (!ctx.services().clusterEnabled()) {
+            throw new CommandException(RespError.CLUSTER_DISABLED);
+        }
+        if (!args.is(1, "ranges")) {
+            throw refused("missing ranges argument");
+        }
+        if (args.count() % 2 == 0 || args.longAt(2) != (args.count() - 3) / 2) {
+            throw refused("invalid number of ranges");
+        }
+        SlotSet slots = SlotArguments.distinct(args, 3);
+        if (ctx.client().fromPrimary()) {
+            PrimaryNotices.trimSlots(ctx, slots);
+        } else {
+            int served = slots.intersect(ClusterCommands.member(ctx).view().myShardSlots()).next(0);
+            if (served >= 0) {
+                throw refused("the slot " + served + " is served by this node");
+            }
+            if (ctx.inTransaction()) {
+                throw new CommandException(RespError.NOT_IN_MULTI);
+            }
+            migrations(ctx).trim(slots);
+        }
+        reply.ok();
+    }
+
     /// SETSLOT cannot be used beside moves of whole slots.
     static void checkThatNoSlotMoves(CommandContext ctx) {
         if (!migrations(ctx).coming().isEmpty()) {
@@ -206,8 +233,7 @@ final class SlotMigrationCommands {
     /// `SYNCSLOTS IMPORT SOURCE id TARGET id NAME name SLOTSRANGE first last ...`, then `PREPARE`, then `TAKE`, with the id of the migration in lossless mode
     static void syncSlots(CommandContext ctx, Args args, ReplyWriter reply) {
         if (ctx.client().fromPrimary()) {
-            // Redis and Valkey notify their replicas of a slot migration. The keys come as ordinary
-            // writes.
+            PrimaryNotices.syncSlots(ctx, args);
             reply.ok();
             return;
         }

@@ -207,6 +207,7 @@ public final class KeyspaceLoader {
             case "repl-id" -> historyId = ReplicationId.parse(value).orElse(null);
             case "repl-offset" -> historyOffset = number(value);
             case MigratingSlots.NAME -> keyspace.moving().read(value);
+            case MigratingSlots.REDIS_TASK -> keyspace.moving().readRedisTask(value, _ -> true);
             case "used-mem" -> usedMemoryThen = Math.max(0, number(value));
             default -> {}
         }

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command.cluster;
+
+import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.args.Args;
+import dev.dunlin.node.keyspace.MigratingSlots;
+import dev.dunlin.node.resp.Decimal;
+import java.util.function.Consumer;
+
+/// Applies what a primary logs about its slot migrations, in the replication stream or in an append-only file. A replica needs it
+/// when it takes over: keys of slots that another node owns are then copies, which it deletes.
+///
+/// Thread: called on the node's loop.
+final class PrimaryNotices {
+    /// Marks migrating slots in the replication log. Every Redis and Valkey accepts unknown
+    /// capabilities, in the stream to replicas and in files, and ignores them.
+    private static final String MOVING_SLOTS = MigratingSlots.NAME + ":";
+
+    private PrimaryNotices() {}
+
+    /// `REPLCONF capa text` of a Dunlin primary.
+    static void capability(CommandContext ctx, String text) {
+        if (text.startsWith(MOVING_SLOTS)) {
+            change(ctx, moving -> moving.read(text.substring(MOVING_SLOTS.length())));
+        }
+    }
+
+    /// CLUSTER SYNCSLOTS of a Redis or Valkey primary. The keys come as ordinary writes, and the other subcommands change nothing.
+    static void syncSlots(CommandContext ctx, Args args) {
+        if (args.count() == 5 && args.is(2, "conf") && args.is(3, "asm-task")) {
+            change(
+                    ctx,
+                    moving ->
+                            moving.readRedisTask(
+                                    args.text(4), slot -> ctx.keyspace().slotSize(slot) > 0));
+        } else if (args.count() > 9
+                && args.is(2, "establish")
+                && args.is(5, "name")
+                && args.is(7, "slotsrange")) {
+            var slots = SlotSet.builder();
+            for (int at = 8;
+                    at + 1 < args.count() && Decimal.isLong(args.address(at), args.bytes(at));
+                    at += 2) {
+                slots.add(SlotArguments.range(args, at));
+            }
+            ctx.keyspace().moving().valkeyImportBegun(args.text(6), slots.build());
+        } else if (args.count() > 6 && args.is(2, "finish") && args.is(5, "name")) {
+            ctx.keyspace().moving().valkeyImportEnded(args.text(6));
+        }
+    }
+
+    /// TRIMSLOTS of a Redis primary.
+    static void trimSlots(CommandContext ctx, SlotSet slots) {
+        slots.forEach(ctx.deletes()::flushSlot);
+        MigratingSlots moving = ctx.keyspace().moving();
+        moving.slots(moving.slots().minus(slots));
+    }
+
+    private static void change(CommandContext ctx, Consumer<MigratingSlots> change) {
+        MigratingSlots moving = ctx.keyspace().moving();
+        SlotSet before = moving.slots();
+        change.accept(moving);
+        ClusterMember member = ctx.services().cluster();
+        if (member != null) {
+            member.copiedByPrimary(moving.slots().minus(before));
+        }
+    }
+}

@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.node.command.Judge;
+import dev.dunlin.node.command.ReferenceServer;
+import dev.dunlin.node.testkit.InfoField;
+import dev.dunlin.node.testkit.Seeds;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/// A cluster of Dunlin nodes in the test's process and of real servers, each known by its port. A standalone node gets the same writes,
+/// so that every key can be compared.
+final class JudgedCluster implements AutoCloseable {
+    static final int WAIT_SECONDS = 60;
+
+    private final Path dir;
+    private final Node single;
+    private final Map<Integer, Runnable> stops = new LinkedHashMap<>();
+    private final Map<Integer, Path> homes = new HashMap<>();
+
+    JudgedCluster(Path dir) throws Exception {
+        this.dir = dir;
+        single = TestNodes.start(dir.resolve("single"), "enable-debug-command", "yes");
+    }
+
+    private Path newHome() throws IOException {
+        return Files.createDirectories(dir.resolve("node" + homes.size()));
+    }
+
+    /// Starts a Dunlin node, and returns its port.
+    int dunlin(String... directives) throws Exception {
+        return dunlinIn(newHome(), directives);
+    }
+
+    int dunlinIn(Path home, String... directives) throws Exception {
+        var all =
+                new ArrayList<>(
+                        List.of(
+                                "enable-debug-command",
+                                "yes",
+                                "repl-diskless-sync-delay",
+                                "0",
+                                "cluster-node-timeout",
+                                "4000"));
+        all.addAll(List.of(directives));
+        Node node = TestNodes.clustered(home, all.toArray(String[]::new));
+        stops.put(node.port(), node::close);
+        homes.put(node.port(), home);
+        return node.port();
+    }
+
+    /// Starts a real server, and returns its port.
+    int server(Judge judge, String... options) throws IOException {
+        var all =
+                new ArrayList<>(
+                        List.of(
+                                "--cluster-enabled",
+                                "yes",
+                                "--repl-diskless-sync-delay",
+                                "0",
+                                "--cluster-node-timeout",
+                                "4000",
+                                "--shutdown-timeout",
+                                "0"));
+        all.addAll(List.of(options));
+        Path home = newHome();
+        ReferenceServer server = judge.start(home, all.toArray(String[]::new));
+        stops.put(server.port(), server::close);
+        homes.put(server.port(), home);
+        return server.port();
+    }
+
+    Path home(int port) {
+        return Objects.requireNonNull(homes.get(port));
+    }
+
+    void stop(int port) {
+        Objects.requireNonNull(stops.remove(port)).run();
+    }
+
+    /// Gives half of the slots to each of two nodes, and introduces all nodes to each other.
+    void form(int first, int second) {
+        ok(first, "CLUSTER ADDSLOTSRANGE 0 8191");
+        ok(second, "CLUSTER ADDSLOTSRANGE 8192 16383");
+        List<Integer> ports = List.copyOf(stops.keySet());
+        for (int i = 0; i < ports.size(); i++) {
+            ok(ports.get(i), "CLUSTER SET-CONFIG-EPOCH " + (i + 1));
+        }
+        for (int i = 0; i < ports.size(); i++) {
+            for (int earlier : ports.subList(0, i)) {
+                ok(ports.get(i), "CLUSTER MEET 127.0.0.1 " + earlier);
+            }
+        }
+        awaitAgreement();
+        await("the primaries serve", () -> isOk(first) && isOk(second));
+    }
+
+    void awaitAgreement() {
+        await(
+                "all nodes agree",
+                () -> {
+                    List<String> layouts =
+                            stops.keySet().stream()
+                                    .map(port ->
+                                            ask(port, "CLUSTER SLOTS")
+                                                    .replaceAll("\\$127.0.0.1", ""))
+                                    .toList();
+                    return stops.keySet().stream()
+                                    .map(port -> ask(port, "CLUSTER NODES"))
+                                    .allMatch(nodes ->
+                                            !nodes.contains("handshake")
+                                                    && nodes.lines().count() >= stops.size())
+                            && layouts.stream().distinct().count() == 1;
+                });
+    }
+
+    static boolean isOk(int port) {
+        return ask(port, "CLUSTER INFO").contains("cluster_state:ok");
+    }
+
+    static void replicate(int replica, int primary) {
+        ok(replica, "CLUSTER REPLICATE " + id(primary));
+        await(
+                "the replica is in sync",
+                () ->
+                        info(replica, "master_link_status").equals("up")
+                                && isOk(replica)
+                                && ask(primary, "CLUSTER REPLICAS " + id(primary))
+                                        .contains(id(replica)));
+    }
+
+    static void awaitReplicated(int primary, int replica) {
+        long offset = Long.parseLong(info(primary, "master_repl_offset"));
+        await(
+                "the replica has all writes",
+                () -> Long.parseLong(info(replica, "master_repl_offset")) >= offset);
+    }
+
+    /// Ends a primary, and makes its replica take over.
+    void replace(int primary, int replica) {
+        stop(primary);
+        ok(replica, "CLUSTER FAILOVER TAKEOVER");
+        await("the replica is a primary", () -> info(replica, "role").equals("master"));
+    }
+
+    SlotLoad load(int port) {
+        return new SlotLoad(port, single, 1, Seeds.LONG_RUN);
+    }
+
+    /// Writes some hundred keys of all types.
+    void fill(int port) {
+        try (SlotLoad load = load(port)) {
+            load.awaitWrites(1200);
+            assertThat(load.end()).isEmpty();
+        }
+    }
+
+    /// Checks that these nodes together serve exactly the keys that were written, and have no others.
+    void assertAllKeysAt(int... ports) {
+        Map<String, String> expected = facts(single.port());
+        await(
+                "all copies are deleted",
+                () -> Arrays.stream(ports).map(JudgedCluster::size).sum() <= expected.size());
+        Map<String, String> found = new TreeMap<>();
+        for (int port : ports) {
+            await("the node serves", () -> isOk(port));
+            found.putAll(facts(port));
+        }
+        assertThat(found).isEqualTo(expected).hasSizeGreaterThan(200);
+    }
+
+    private static Map<String, String> facts(int port) {
+        Map<String, String> facts = new TreeMap<>();
+        try (var c = new RawConnection(port)) {
+            c.call("READONLY");
+            for (String key : SlotLoad.keys()) {
+                String expiry = c.call("PEXPIRETIME", key);
+                if (expiry.startsWith(":") && !expiry.equals(":-2")) {
+                    String pending = key.startsWith("t") ? c.call("XPENDING", key, "g") : "";
+                    facts.put(
+                            key,
+                            expiry + " " + c.call("DEBUG", "DIGEST-VALUE", key) + " " + pending);
+                }
+            }
+        }
+        return facts;
+    }
+
+    static int size(int port) {
+        return Integer.parseInt(ask(port, "DBSIZE").substring(1));
+    }
+
+    static String id(int port) {
+        return ask(port, "CLUSTER MYID").substring(1);
+    }
+
+    static String info(int port, String field) {
+        return InfoField.value(ask(port, "INFO " + InfoField.section(field)), field);
+    }
+
+    /// Sends a command whose words are separated by spaces.
+    static String ask(int port, String command) {
+        try (var c = new RawConnection(port)) {
+            return c.call(command.split(" ", -1));
+        }
+    }
+
+    static void ok(int port, String command) {
+        assertThat(ask(port, command)).as(command).isEqualTo("+OK");
+    }
+
+    static void await(String what, BooleanSupplier condition) {
+        TestNodes.await(what, WAIT_SECONDS, condition);
+    }
+
+    /// Begins CLUSTER MIGRATION IMPORT, and returns the id of the task.
+    static String beginImport(int target, String ranges) {
+        String id = ask(target, "CLUSTER MIGRATION IMPORT " + ranges);
+        assertThat(id).matches("\\$[0-9a-f]{40}");
+        return id.substring(1);
+    }
+
+    /// {@return the status of a task when it has reached this state}
+    static String awaitTask(int port, String id, String state) {
+        String command = "CLUSTER MIGRATION STATUS ID " + id;
+        try {
+            await(
+                    "the task is " + state,
+                    () -> ask(port, command).contains("$state $" + state + " "));
+        } catch (AssertionError late) {
+            throw new AssertionError(ask(port, command), late);
+        }
+        return ask(port, command);
+    }
+
+    @Override
+    public void close() {
+        stops.values().forEach(Runnable::run);
+        single.close();
+    }
+}
