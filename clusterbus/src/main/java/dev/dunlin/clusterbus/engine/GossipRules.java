@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
@@ -11,6 +12,7 @@ import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
+import dev.dunlin.clusterbus.wire.ext.InternalSecretExt;
 import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
@@ -101,18 +103,25 @@ final class GossipRules {
         }
         String hostname = null;
         String nodename = null;
+        InternalSecret secret = null;
         sender.location = Location.UNKNOWN;
         for (PingExtension extension : gossip.extensions()) {
             switch (extension) {
                 case HostnameExt(String name) -> hostname = name;
                 case HumanNodenameExt(String name) -> nodename = name;
                 case ShardIdExt(ShardId shardId) -> adoptShardId(sender, shardId);
+                case InternalSecretExt(InternalSecret announced) -> secret = announced;
                 case HistoryExt history -> sender.history = history;
                 case LocationExt(Location location) -> sender.location = location;
                 case ForgottenNodeExt forgotten -> forgotten(sender, forgotten);
             }
         }
         names(sender, hostname, nodename);
+        if (!Objects.equals(sender.internalSecret, secret)) {
+            sender.internalSecret = secret;
+            sender.touch();
+            core.outbox.changed();
+        }
     }
 
     private void names(Node sender, @Nullable String hostname, @Nullable String nodename) {

@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.HistoryStamp;
+import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
@@ -28,6 +29,9 @@ final class Node implements Comparable<Node> {
     private int flags;
     NodeAddress address;
     @Nullable String humanNodename;
+
+    /// What a Redis 8 node has announced last; never saved.
+    @Nullable InternalSecret internalSecret;
 
     /// Announced by the node, or else that of its primary, or else generated.
     ShardId shardId;
@@ -380,7 +384,8 @@ final class Node implements Comparable<Node> {
                             offset,
                             failureReports.size(),
                             outbound != null && outbound.open ? outbound.createdMs : 0,
-                            inbound != null ? inbound.createdMs : 0);
+                            inbound != null ? inbound.createdMs : 0,
+                            internalSecret);
         }
         return view;
     }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param failureReports how many primaries suspect it at present, not counting this node
 /// @param outboundSinceMs when our link to it was opened, 0 when there is none
 /// @param inboundSinceMs when its link to us was opened, 0 when there is none
+/// @param internalSecret null unless it is a Redis 8 node
 public record NodeView(
         NodeId id,
         NodeAddress address,
@@ -30,7 +31,8 @@ public record NodeView(
         long offset,
         int failureReports,
         long outboundSinceMs,
-        long inboundSinceMs) {
+        long inboundSinceMs,
+        @Nullable InternalSecret internalSecret) {
     /// {@return whether `CLUSTER NODES` calls the node connected}
     public boolean connected() {
         return flags.isMyself() || outboundSinceMs != 0;
@@ -55,6 +57,7 @@ public record NodeView(
                 offset,
                 failureReports,
                 outboundSinceMs,
-                inboundSinceMs);
+                inboundSinceMs,
+                internalSecret);
     }
 }

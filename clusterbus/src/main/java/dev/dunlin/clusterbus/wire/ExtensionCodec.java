@@ -8,6 +8,7 @@ import static dev.dunlin.clusterbus.wire.FrameLayout.EXTENSION_TYPE_AT;
 import static dev.dunlin.clusterbus.wire.FrameLayout.ID_BYTES;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeId;
@@ -16,6 +17,7 @@ import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
+import dev.dunlin.clusterbus.wire.ext.InternalSecretExt;
 import dev.dunlin.clusterbus.wire.ext.LocationExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
@@ -30,6 +32,9 @@ final class ExtensionCodec {
     private static final int HUMAN_NODENAME = 1;
     private static final int FORGOTTEN_NODE = 2;
     private static final int SHARD_ID = 3;
+
+    /// Valkey uses the same number for an IP address, which never has the form of a secret.
+    private static final int INTERNAL_SECRET = 4;
 
     /// Dunlin's own, far from the types of Redis and Valkey.
     private static final int HISTORY = 0xd001;
@@ -61,6 +66,10 @@ final class ExtensionCodec {
             case ShardIdExt(ShardId shardId) -> {
                 writeType(out, SHARD_ID);
                 out.writeBytes(shardId.toBytes());
+            }
+            case InternalSecretExt(InternalSecret secret) -> {
+                writeType(out, INTERNAL_SECRET);
+                out.writeBytes(secret.value().getBytes(ISO_8859_1));
             }
             case HistoryExt(long epoch, boolean linkUp) -> {
                 writeType(out, HISTORY);
@@ -112,6 +121,15 @@ final class ExtensionCodec {
                     ignored++;
                 } else {
                     extensions.add(extension);
+                }
+            } else if (type == INTERNAL_SECRET
+                    && length == EXTENSION_HEADER_BYTES + InternalSecret.BYTES) {
+                InternalSecret secret =
+                        InternalSecret.parse(
+                                Fields.text(
+                                        frame, at + EXTENSION_HEADER_BYTES, InternalSecret.BYTES));
+                if (secret != null) {
+                    extensions.add(new InternalSecretExt(secret));
                 }
             }
             at += (int) length;

@@ -564,6 +564,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     }
 
     @Override
+    public void stream(ByteBuf bytes, Runnable onSent) {
+        processor.countSent(bytes.readableBytes());
+        channel.writeAndFlush(bytes)
+                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
+                .addListener(written -> {
+                    if (written.isSuccess()) {
+                        onSent.run();
+                    }
+                });
+    }
+
+    @Override
     public void resume() {
         if (closed || mustPause()) {
             return;

@@ -46,6 +46,7 @@ public final class IdleClients {
 
     private boolean mayBeIdle(Client client) {
         return client.replica()
+                || client.isInternal()
                 || client.isSubscribed()
                 || client.blocked() != null
                 || monitors.has(client);

@@ -5,23 +5,36 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.clusterbus.model.InternalSecret;
+import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.acl.Denial;
 import dev.dunlin.node.acl.DenialLog;
 import dev.dunlin.node.acl.User;
 import dev.dunlin.node.acl.UserSources;
 import dev.dunlin.node.acl.Users;
+import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.config.AccessDirectives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.resp.RespError;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Logs clients in, and checks their commands against the rights of their users.
 ///
 /// Thread: owned by the node's loop.
 public final class AccessControl {
+    private static final RespError WRONG_SECRET =
+            RespError.of("WRONGPASS invalid internal password");
+    private static final RespError ONLY_MIGRATION =
+            RespError.of("NOPERM an internal connection may only migrate slots");
+
+    /// What a client may run after it has logged in with the internal secret of Redis.
+    private static final Set<String> INTERNAL_COMMANDS =
+            Set.of("cluster|syncslots", "auth", "quit", "reset");
+
     private final CommandContext ctx;
     private final Users users;
     private final UserSources sources;
@@ -72,7 +85,13 @@ public final class AccessControl {
     /// @throws CommandException WRONGPASS; the client remains the user that it was
     public void logIn(Args args, int name, int password) {
         String userName = name == 0 ? User.DEFAULT : args.bytesAsText(name, Users.RULE_BYTES_MAX);
-        User user = users.authenticate(userName, args.bytesAsText(password, Users.RULE_BYTES_MAX));
+        String secret = args.bytesAsText(password, Users.RULE_BYTES_MAX);
+        boolean internal = userName.equals(InternalSecret.USER) && ctx.services().clusterEnabled();
+        if (internal && isInternalSecret(secret)) {
+            ctx.client().logInInternally();
+            return;
+        }
+        User user = internal ? null : users.authenticate(userName, secret);
         if (user == null) {
             note(
                     ctx.client(),
@@ -81,9 +100,17 @@ public final class AccessControl {
                             context(ctx.client()),
                             shown(args, 0),
                             name == 0 ? userName : shown(args, name)));
-            throw new CommandException(RespError.WRONG_PASS);
+            throw new CommandException(internal ? WRONG_SECRET : RespError.WRONG_PASS);
         }
         ctx.client().logIn(user);
+    }
+
+    private boolean isInternalSecret(String password) {
+        ClusterMember member = ctx.services().cluster();
+        return member != null
+                && member.view().nodes().values().stream()
+                        .map(NodeView::internalSecret)
+                        .anyMatch(secret -> secret != null && secret.matches(password));
     }
 
     /// Logs a client in as the first enabled user that its certificate names. If there is none, it remains `default`.
@@ -97,6 +124,9 @@ public final class AccessControl {
 
     /// {@return why the client may not run or queue a command, or null when it may}
     public @Nullable RespError refusal(Client client, Command command, Args args) {
+        if (client.isInternal()) {
+            return INTERNAL_COMMANDS.contains(command.name()) ? null : ONLY_MIGRATION;
+        }
         if (isUnrestricted(client)) {
             return null;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.acl.User;
 import dev.dunlin.node.command.link.ClientLink;
@@ -27,6 +28,8 @@ public final class Client {
     private boolean resp3;
     private boolean authenticated;
     private @Nullable User login;
+    private boolean internal;
+    private @Nullable NodeId internalNode;
     private String name = "";
     private String libraryName = "";
     private String libraryVersion = "";
@@ -130,6 +133,26 @@ public final class Client {
     public void logIn(User user) {
         authenticated = true;
         login = user;
+        internal = false;
+    }
+
+    /// Logs the client in as a Redis node of the cluster. It may then only import slots.
+    void logInInternally() {
+        authenticated = true;
+        internal = true;
+    }
+
+    public boolean isInternal() {
+        return internal;
+    }
+
+    /// {@return the node that an internal client has said it is, or null}
+    public @Nullable NodeId internalNode() {
+        return internalNode;
+    }
+
+    public void internalNode(@Nullable NodeId node) {
+        internalNode = node;
     }
 
     /// {@return the user that the client has logged in as; null before that, when it is `default`}
@@ -451,6 +474,7 @@ public final class Client {
         resp3 = false;
         authenticated = authenticatedNow;
         login = null;
+        internal = false;
         name("");
         repliesOff = false;
         skipsNextReply = false;

@@ -5,8 +5,9 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.List;
+import java.util.function.Predicate;
 
-/// Moves whole slots between this node and others, for CLUSTER MIGRATESLOTS.
+/// Moves whole slots between this node and others, for CLUSTER MIGRATESLOTS and MIGRATION.
 ///
 /// Thread: called on the node's loop.
 public interface SlotMigrations {
@@ -41,6 +42,27 @@ public interface SlotMigrations {
     ///
     /// @return false when there was none
     boolean cancel();
+
+    /// Starts CLUSTER MIGRATION IMPORT of slots that the caller has checked, and returns the name of the task.
+    String beginImport(NodeId source, List<SlotRange> ranges);
+
+    /// Starts an outgoing migration that its Dunlin target has asked for. `client` gets its reply when that ends, and cancels it by disconnecting.
+    void export(Client client, String name, Order order);
+
+    /// Starts an outgoing migration to a Redis, whose main connection is `client`.
+    void exportToRedis(Client client, String name, Order order);
+
+    /// {@return whether a migration to a Redis waits for `client` as its snapshot connection}
+    boolean attachSnapshot(Client client, String name);
+
+    /// A Redis target has applied the snapshot, and some of the writes after it.
+    void acknowledged(Client client);
+
+    /// Stops the imports and outgoing migrations with such names, and returns how many could still be stopped.
+    int cancelTasks(Predicate<String> names);
+
+    /// {@return what [#list] does, with the imports that CLUSTER MIGRATION has started, and with each name once}
+    List<SlotMigrationInfo> tasks();
 
     /// {@return all running migrations, and the latest of those that have ended; the newest first}
     List<SlotMigrationInfo> list();

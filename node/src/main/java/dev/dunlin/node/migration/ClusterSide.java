@@ -16,10 +16,12 @@ import org.jspecify.annotations.Nullable;
 /// @param membership this node in its cluster, or null before it has joined
 /// @param inSync this node's part in lossless mode
 /// @param mayChange whether this node is a primary whose log may grow now
+/// @param takesWrites whether the disk and the replicas have room for more writes
 public record ClusterSide(
         Supplier<@Nullable ClusterMember> membership,
         Supplier<InSyncMember> inSync,
-        BooleanSupplier mayChange) {
+        BooleanSupplier mayChange,
+        BooleanSupplier takesWrites) {
     private ClusterMember member() {
         return Objects.requireNonNull(membership.get(), "only members of a cluster move slots");
     }

@@ -27,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The slot migrations to this node. The source sends the requests, and this node answers.
@@ -35,12 +36,14 @@ import org.jspecify.annotations.Nullable;
 final class IncomingMigrations {
     /// How long this node's replicas may take to acknowledge the keys received so far, and then the
     /// remaining keys, while clients wait.
-    private static final long REPLICAS_MS_MAX = 10_000;
+    static final long REPLICAS_MS_MAX = 10_000;
 
-    private static final long REPLICAS_REST_MS_MAX = 1000;
+    static final long REPLICAS_REST_MS_MAX = 1000;
 
     private static final long LONG_VALUE_BYTES = 4 << 20;
 
+    static final String OUT_OF_MEMORY =
+            "OOM: the target node reached maxmemory during the slot import";
     private static final String LOST_SOURCE =
             "Connection lost to source. Check CLUSTER GETSLOTMIGRATIONS on the source node for more"
                     + " information.";
@@ -50,10 +53,10 @@ final class IncomingMigrations {
     private static final RespError BUSY =
             RespError.of(
                     "ERR Slot is already being imported on the target by a different migration");
-    private static final RespError SLOW_REPLICAS =
+    static final RespError SLOW_REPLICAS =
             RespError.of(
                     "ERR Replicas of the target node do not keep up, or are not connected to it");
-    private static final RespError TOO_LATE =
+    static final RespError TOO_LATE =
             RespError.of("ERR The target node was asked too late to take the slots");
 
     private final NodeLoop loop;
@@ -194,7 +197,7 @@ final class IncomingMigrations {
         return null;
     }
 
-    private MigrationTarget require(Client client) {
+    MigrationTarget require(Client client) {
         MigrationTarget receiver = find(client);
         if (receiver == null || !receiver.rules().keepsCopies()) {
             throw new CommandException(wasRefusedForMemory(client) ? RespError.OOM : NO_SOURCE);
@@ -205,19 +208,24 @@ final class IncomingMigrations {
     /// Agrees to take the slots soon, when the replicas have the keys received so far.
     void prepare(Client client) {
         MigrationTarget receiver = require(client);
-        whenReplicated(
+        answerWhenReplicated(
                 client,
                 REPLICAS_MS_MAX,
                 () -> {
-                    long epochMax =
-                            cluster.hasRecord()
-                                    ? 0
-                                    : cluster.view().currentEpoch()
-                                            + ClusterCommand.TakeSlots.EPOCHS_AHEAD;
-                    receiver.rules().prepared(epochMax, cluster.steadyMs());
-                    receiver.progress(loop.steadyMs());
+                    long epochMax = markPrepared(receiver);
                     return reply -> reply.integer(epochMax);
                 });
+    }
+
+    /// {@return the newest epoch under which this node may claim the slots}
+    long markPrepared(MigrationTarget receiver) {
+        long epochMax =
+                cluster.hasRecord()
+                        ? 0
+                        : cluster.view().currentEpoch() + ClusterCommand.TakeSlots.EPOCHS_AHEAD;
+        receiver.rules().prepared(epochMax, cluster.steadyMs());
+        receiver.progress(loop.steadyMs());
+        return epochMax;
     }
 
     /// Takes the slots, when the replicas have the remaining keys too.
@@ -225,12 +233,19 @@ final class IncomingMigrations {
     /// @param transferId not 0 in lossless mode. The target then only says that it is prepared, and the source decides
     void take(Client client, long transferId) {
         MigrationTarget receiver = require(client);
-        whenReplicated(client, REPLICAS_REST_MS_MAX, () -> claim(receiver, transferId));
+        answerWhenReplicated(
+                client,
+                REPLICAS_REST_MS_MAX,
+                () -> {
+                    RespError refusal = claim(receiver, transferId);
+                    return refusal == null ? ReplyWriter::ok : reply -> reply.error(refusal);
+                });
     }
 
-    private Consumer<ReplyWriter> claim(MigrationTarget receiver, long transferId) {
+    /// {@return why this node has not taken the slots, or null}
+    @Nullable RespError claim(MigrationTarget receiver, long transferId) {
         if (!receiver.rules().mayTake(cluster.steadyMs())) {
-            return reply -> reply.error(TOO_LATE);
+            return TOO_LATE;
         }
         String source = receiver.record().source().toString();
         CommandResult result =
@@ -241,49 +256,67 @@ final class IncomingMigrations {
                                 : new ClusterCommand.PrepareSlots(
                                         receiver.slots(), source, transferId));
         if (result instanceof CommandResult.Refused(String text)) {
-            return reply -> reply.error(RespError.of(text));
+            return RespError.of(text);
         }
         receiver.rules().taken();
         receiver.progress(loop.steadyMs());
         receivers.remove(receiver);
         oldCopies.proceed();
-        return ReplyWriter::ok;
+        return null;
     }
 
-    private interface Answer {
-        Consumer<ReplyWriter> workOut();
+    private void answerWhenReplicated(
+            Client client, long msMax, Supplier<Consumer<ReplyWriter>> answer) {
+        AckWaits.Goal goal = replicated();
+        client.block(() -> {});
+        await(
+                goal,
+                msMax,
+                reached ->
+                        client.link()
+                                .endWait(
+                                        reached
+                                                ? answer.get()
+                                                : reply -> reply.error(SLOW_REPLICAS)));
     }
 
-    /// Answers `client` once all replicas have what this node has now, or refuses when that takes too long. A replica whose link is down
-    /// counts too. In lossless mode the commit counts instead.
-    private void whenReplicated(Client client, long msMax, Answer answer) {
+    /// Calls `onEnd` with whether `goal` was reached in time.
+    void await(AckWaits.Goal goal, long msMax, Consumer<Boolean> onEnd) {
+        cluster.inSync().get().afterCommit(replication::checkWaits);
+        replication.waitForAcks(
+                goal,
+                loop.steadyMs() + msMax,
+                () -> onEnd.accept(goal.isReached(replication.acks())));
+    }
+
+    /// {@return the goal that all replicas have what this node has now} A replica whose link is down counts too. In lossless mode the
+    /// commit counts instead.
+    AckWaits.Goal replicated() {
         requireNoFailedReplica();
         long offset = replication.log().offset();
         long written = replication.log().effectsOffset();
         InSyncMember inSync = cluster.inSync().get();
-        AckWaits.Goal goal =
-                acks -> {
-                    if (inSync.isLossless()) {
-                        return inSync.isCommitting() && inSync.isCommitted(written, true);
-                    }
-                    List<ReplicaProgress> online =
-                            acks.replicas().stream()
-                                    .filter(replica -> replica.state() == ReplicaState.ONLINE)
-                                    .toList();
-                    return online.size() >= cluster.view().myReplicas().size()
-                            && online.stream().allMatch(replica -> replica.ackOffset() >= offset);
-                };
-        client.block(() -> {});
-        inSync.afterCommit(replication::checkWaits);
-        replication.waitForAcks(
-                goal,
-                loop.steadyMs() + msMax,
-                () ->
-                        client.link()
-                                .endWait(
-                                        goal.isReached(replication.acks())
-                                                ? answer.workOut()
-                                                : reply -> reply.error(SLOW_REPLICAS)));
+        return acks -> {
+            if (inSync.isLossless()) {
+                return inSync.isCommitting() && inSync.isCommitted(written, true);
+            }
+            List<ReplicaProgress> online =
+                    acks.replicas().stream()
+                            .filter(replica -> replica.state() == ReplicaState.ONLINE)
+                            .toList();
+            return online.size() >= cluster.view().myReplicas().size()
+                    && online.stream().allMatch(replica -> replica.ackOffset() >= offset);
+        };
+    }
+
+    /// Fails the migration of this name.
+    void fail(String name, String reason) {
+        for (MigrationTarget receiver : receivers) {
+            if (receiver.record().name().equals(name)) {
+                receiver.rules().fail(reason);
+                receiver.progress(loop.steadyMs());
+            }
+        }
     }
 
     void clientGone(Client client) {
@@ -298,8 +331,7 @@ final class IncomingMigrations {
     void outOfMemory() {
         for (MigrationTarget receiver : List.copyOf(receivers)) {
             if (receiver.rules().keepsCopies()) {
-                receiver.rules()
-                        .fail("OOM: the target node reached maxmemory during the slot import");
+                receiver.rules().fail(OUT_OF_MEMORY);
                 receiver.progress(loop.steadyMs());
                 refusedForMemory.add(receiver.client());
                 if (receiver.client().link().queryBufferBytes() > LONG_VALUE_BYTES) {

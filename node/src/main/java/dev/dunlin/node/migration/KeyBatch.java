@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.KeyPayload;
@@ -14,6 +15,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// What one turn of the loop sends to another node: commands that give keys there the values that they have here.
 ///
@@ -86,6 +88,21 @@ final class KeyBatch {
         }
     }
 
+    /// {@return one command, which the caller must release}
+    static ByteBuf request(List<String> words) {
+        ByteBuf request = PooledByteBufAllocator.DEFAULT.directBuffer();
+        KeyPayload.command(request, words.stream().map(KeyPayload::word).toList());
+        return request;
+    }
+
+    /// {@return the first and the last slot of each range}
+    static List<String> words(List<SlotRange> ranges) {
+        return ranges.stream()
+                .flatMap(range -> Stream.of(range.first(), range.last()))
+                .map(String::valueOf)
+                .toList();
+    }
+
     /// {@return the commands, which the caller must release}
     ByteBuf payload() {
         return payload;
@@ -132,10 +149,10 @@ final class KeyBatch {
     }
 
     /// Adds a short value as [Mode#COPY] says. Strings go with the commands that cost both nodes least.
-    void copy(int slot, int ref) {
+    void copy(int slot, int ref, DataFormat format) {
         long entry = context.entry(ref);
         if (!ValueKind.isString(Entry.kind(entry))) {
-            restore(ref, Mode.COPY, DataFormat.COMMON);
+            restore(ref, Mode.COPY, format);
         } else if (Entry.expires(entry)) {
             KeyPayload.header(payload, '*', 5);
             KeyPayload.bulk(payload, SET);

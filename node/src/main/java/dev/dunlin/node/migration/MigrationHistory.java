@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The slot migrations that go on, and the latest of those that have ended.
 ///
@@ -33,5 +34,13 @@ final class MigrationHistory {
     /// @param aheadMs how far the date is ahead of the loop's clock
     List<SlotMigrationInfo> shown(long aheadMs) {
         return records.stream().map(record -> record.shown(aheadMs)).toList();
+    }
+
+    /// {@return the latest migration of this name, or null}
+    @Nullable MigrationRecord find(String name) {
+        return records.stream()
+                .filter(record -> record.name().equals(name))
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -22,6 +22,8 @@ final class MigrationRecord {
     private String state;
     private String message = "";
     private long bytesUnderWay;
+    private int retries;
+    private long heldMs;
 
     MigrationRecord(
             String name,
@@ -87,6 +89,23 @@ final class MigrationRecord {
         bytesUnderWay = bytes;
     }
 
+    String state() {
+        return state;
+    }
+
+    String message() {
+        return message;
+    }
+
+    /// {@return how many retries there have been, including this one}
+    int countRetry() {
+        return ++retries;
+    }
+
+    void heldMs(long ms) {
+        heldMs = ms;
+    }
+
     SlotMigrationInfo shown(long aheadMs) {
         return new SlotMigrationInfo(
                 name,
@@ -94,11 +113,13 @@ final class MigrationRecord {
                 slots,
                 target.toString(),
                 source.toString(),
-                (createdMs + aheadMs) / 1000,
-                (updatedMs + aheadMs) / 1000,
-                (heardMs + aheadMs) / 1000,
+                createdMs + aheadMs,
+                updatedMs + aheadMs,
+                heardMs + aheadMs,
                 state,
                 message,
-                bytesUnderWay);
+                bytesUnderWay,
+                retries,
+                heldMs);
     }
 }

@@ -12,10 +12,14 @@ import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.model.SlotTransfer;
+import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.KeyPayload;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.node.resp.ReplyWriter;
+import dev.dunlin.node.resp.RespError;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import java.util.ArrayList;
@@ -47,7 +51,13 @@ final class MigrationSource implements TargetLink.Listener {
     private final MigrationSourceRules rules;
     private final List<String> credentials;
     private final SlotCopy copy;
-    private @Nullable TargetLink link;
+    private @Nullable MigrationLink link;
+
+    /// The link if the target is a Redis, which connects to this node.
+    private final @Nullable RedisTargetLink redis;
+
+    /// The connection of a Dunlin target that has asked for the migration, and waits for its end.
+    private @Nullable Client requester;
 
     /// Whether the slots are offered in the shard's record, which then decides the migration (ADR 37).
     private boolean offered;
@@ -70,7 +80,8 @@ final class MigrationSource implements TargetLink.Listener {
             SlotSet slots,
             MigrationSourceRules rules,
             List<String> credentials,
-            long nameBytesMax) {
+            long nameBytesMax,
+            @Nullable RedisTargetLink redis) {
         this.loop = loop;
         this.context = context;
         this.cluster = cluster;
@@ -80,7 +91,39 @@ final class MigrationSource implements TargetLink.Listener {
         this.slots = slots;
         this.rules = rules;
         this.credentials = credentials;
-        this.copy = new SlotCopy(context, slots, rules, nameBytesMax);
+        this.redis = redis;
+        this.link = redis;
+        this.copy =
+                new SlotCopy(
+                        context,
+                        slots,
+                        rules,
+                        nameBytesMax,
+                        redis == null ? DataFormat.COMMON : DataFormat.REDIS);
+    }
+
+    String name() {
+        return record.name();
+    }
+
+    @Nullable RedisTargetLink redis() {
+        return redis;
+    }
+
+    /// Blocks `client` until the migration ends.
+    void requestedBy(Client client) {
+        requester = client;
+        client.block(() -> {});
+    }
+
+    /// Ends the migration if its target has lost interest in it.
+    void clientGone(Client client) {
+        if (client == requester) {
+            requester = null;
+            rules.cancel();
+        } else if (redis != null && redis.needs(client)) {
+            rules.disconnected();
+        }
     }
 
     SlotSet slots() {
@@ -100,6 +143,8 @@ final class MigrationSource implements TargetLink.Listener {
         NodeView node = view.node(target());
         if (node == null) {
             rules.notConnected("target node not found");
+        } else if (redis != null) {
+            redis.open(this);
         } else if (!cluster.hasRecord() || offerInRecord()) {
             link = TargetLink.open(loop, sockets, node.address().ip(), node.address().port(), this);
         }
@@ -167,18 +212,36 @@ final class MigrationSource implements TargetLink.Listener {
                         state.word(),
                         rules.heldMs(cluster.steadyMs()),
                         rules.message());
+                record.heldMs(rules.heldMs(cluster.steadyMs()));
                 if (offered) {
                     cluster.execute(new ClusterCommand.WithdrawSlots(slots));
                 }
                 close();
+                answerRequester();
             }
             onProgress.run();
         }
     }
 
+    private void answerRequester() {
+        Client waiting = requester;
+        if (waiting == null) {
+            return;
+        }
+        requester = null;
+        String reason =
+                rules.message().isEmpty() ? "Cancelled on the source node" : rules.message();
+        boolean succeeded = rules.state() == MigrationSourceRules.State.SUCCESS;
+        waiting.link()
+                .endWait(
+                        succeeded
+                                ? ReplyWriter::ok
+                                : reply -> reply.error(RespError.of("ERR " + reason)));
+    }
+
     void close() {
         copy.close();
-        TargetLink open = link;
+        MigrationLink open = link;
         if (open != null) {
             open.close();
         }
@@ -275,19 +338,38 @@ final class MigrationSource implements TargetLink.Listener {
             }
             case AUTHENTICATE ->
                     ask(Stream.concat(Stream.of("AUTH"), credentials.stream()).toList());
-            case ESTABLISH -> ask(offer());
+            case ESTABLISH -> establish();
             case COPY -> send(copy::copy);
             case RESEND -> send(copy::resend);
             case RESEND_LONG -> send(copy::resendLong);
-            case PREPARE -> ask(List.of("CLUSTER", "SYNCSLOTS", "PREPARE"));
+            case PREPARE -> askToPrepare();
             case TAKE -> askToTake();
         }
         progress();
     }
 
+    private void establish() {
+        if (redis == null) {
+            ask(offer());
+        } else {
+            redis.beginSnapshot();
+        }
+    }
+
+    private void askToPrepare() {
+        if (redis == null) {
+            ask(List.of("CLUSTER", "SYNCSLOTS", "PREPARE"));
+        } else {
+            redis.endSnapshot(
+                    cluster.view().currentEpoch() + ClusterCommand.TakeSlots.EPOCHS_AHEAD);
+        }
+    }
+
     private void askToTake() {
         SlotTransfer transfer = transfer();
-        if (!cluster.hasRecord() && !offered) {
+        if (redis != null && !cluster.hasRecord()) {
+            redis.endStream();
+        } else if (!cluster.hasRecord() && !offered) {
             ask(List.of("CLUSTER", "SYNCSLOTS", "TAKE"));
         } else if (transfer == null || !offered) {
             rules.refused("The durability of the source has changed");
@@ -301,10 +383,7 @@ final class MigrationSource implements TargetLink.Listener {
         words.addAll(List.of("SOURCE", record.source().toString()));
         words.addAll(List.of("TARGET", target().toString()));
         words.addAll(List.of("NAME", record.name(), "SLOTSRANGE"));
-        for (SlotRange range : ranges) {
-            words.add(Integer.toString(range.first()));
-            words.add(Integer.toString(range.last()));
-        }
+        words.addAll(KeyBatch.words(ranges));
         return words;
     }
 

@@ -27,6 +27,9 @@ final class MigrationSourceRules {
     /// How long after its agreement the target may take the slots.
     static final long CLAIM_MS = 3000;
 
+    /// How long a Redis target is given to take the slots, as by a Redis source. It promises no limit (ADR 41).
+    static final long REDIS_CLAIM_MS = 10_000;
+
     /// How long the rest of the keys may take while clients wait. It leaves the target time for its replicas.
     static final long REST_MS_MAX = 1500;
 
@@ -93,6 +96,7 @@ final class MigrationSourceRules {
 
     private final boolean authenticates;
     private final long silenceMsMax;
+    private final long claimMs;
     private State state = State.CONNECTING;
     private String message = "";
     private boolean asked;
@@ -112,7 +116,9 @@ final class MigrationSourceRules {
 
     /// @param authenticates whether the target requires a password
     /// @param silenceMsMax how long the target may take for an answer
-    MigrationSourceRules(boolean authenticates, long silenceMsMax) {
+    /// @param claimMs [#CLAIM_MS] or [#REDIS_CLAIM_MS]
+    MigrationSourceRules(boolean authenticates, long silenceMsMax, long claimMs) {
+        this.claimMs = claimMs;
         this.authenticates = authenticates;
         this.silenceMsMax = silenceMsMax;
         asked = true;
@@ -309,7 +315,7 @@ final class MigrationSourceRules {
                 fail("Slots are no longer owned by myself");
             }
         } else if (state == State.TAKING) {
-            long decidedMs = heldSinceMs + CLAIM_MS + NEWS_MS;
+            long decidedMs = heldSinceMs + claimMs + NEWS_MS;
             if (steadyMs > decidedMs && confirmedSinceMs > decidedMs) {
                 fail("Target node did not take the slots in time");
             }

@@ -26,7 +26,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// The slot migrations from this node. This class starts them, notifies them of changed keys, and
 /// holds commands for slots that are about to change their owner.
@@ -86,9 +88,14 @@ final class OutgoingMigrations implements KeyChanges {
     }
 
     void add(SlotMigrations.Order order) {
+        add(order, NodeId.random(random).toString(), null);
+    }
+
+    /// @param redis the connections of the target if that is a Redis
+    MigrationSource add(SlotMigrations.Order order, String name, @Nullable RedisTargetLink redis) {
         var record =
                 new MigrationRecord(
-                        NodeId.random(random).toString(),
+                        name,
                         true,
                         order.ranges(),
                         order.target(),
@@ -96,9 +103,11 @@ final class OutgoingMigrations implements KeyChanges {
                         MigrationSourceRules.State.CONNECTING.word(),
                         loop.steadyMs());
         log.add(record, running.size() + waiting.size());
-        List<String> credentials = PeerCredentials.of(settings);
+        List<String> credentials = redis == null ? PeerCredentials.of(settings) : List.of();
+        long claimMs =
+                redis == null ? MigrationSourceRules.CLAIM_MS : MigrationSourceRules.REDIS_CLAIM_MS;
         long silenceMsMax = settings.get(Directives.REPL_TIMEOUT) * 1000L;
-        waiting.add(
+        var sender =
                 new MigrationSource(
                         loop,
                         context,
@@ -107,9 +116,38 @@ final class OutgoingMigrations implements KeyChanges {
                         record,
                         order.ranges(),
                         order.slots(),
-                        new MigrationSourceRules(!credentials.isEmpty(), silenceMsMax),
+                        new MigrationSourceRules(!credentials.isEmpty(), silenceMsMax, claimMs),
                         credentials,
-                        HeapBudget.queueBytesMax() / 2));
+                        HeapBudget.queueBytesMax() / 2,
+                        redis);
+        waiting.add(sender);
+        return sender;
+    }
+
+    /// {@return whether a Redis target waits for this snapshot connection}
+    boolean attach(Client client, String name) {
+        for (MigrationSource sender : all()) {
+            RedisTargetLink redis = sender.redis();
+            if (redis != null && sender.name().equals(name)) {
+                return redis.attach(client);
+            }
+        }
+        return false;
+    }
+
+    void acknowledged(Client client) {
+        for (MigrationSource sender : running) {
+            RedisTargetLink redis = sender.redis();
+            if (redis != null) {
+                redis.acknowledged(client);
+            }
+        }
+    }
+
+    /// The migrations that this ends are removed at the next [#checkProgress].
+    void clientGone(Client client) {
+        running.forEach(sender -> sender.clientGone(client));
+        waiting.forEach(sender -> sender.clientGone(client));
     }
 
     /// Starts the waiting migrations that may run now.
@@ -157,19 +195,21 @@ final class OutgoingMigrations implements KeyChanges {
         }
     }
 
-    /// {@return false when there was nothing that can still be stopped}
-    boolean cancel() {
-        boolean any = false;
+    /// {@return how many migrations with such a name could still be stopped}
+    int cancel(Predicate<String> names) {
+        int cancelled = 0;
         for (MigrationSource sender : all()) {
-            any |= sender.rules().cancel();
+            if (names.test(sender.name()) && sender.rules().cancel()) {
+                cancelled++;
+            }
         }
-        endWaiting();
-        return any;
+        removeEnded();
+        return cancelled;
     }
 
     void fail(String reason) {
         all().forEach(sender -> sender.rules().fail(reason));
-        endWaiting();
+        removeEnded();
     }
 
     private List<MigrationSource> all() {
@@ -178,13 +218,17 @@ final class OutgoingMigrations implements KeyChanges {
         return all;
     }
 
-    private void endWaiting() {
-        List<MigrationSource> ended = all();
-        waiting.clear();
+    private void removeEnded() {
+        List<MigrationSource> ended =
+                all().stream().filter(sender -> sender.rules().state().isLast()).toList();
+        waiting.removeAll(ended);
         ended.forEach(MigrationSource::progress);
     }
 
     void checkProgress(ClusterView view) {
+        if (!waiting.isEmpty()) {
+            removeEnded();
+        }
         List.copyOf(running).forEach(sender -> sender.checkProgress(view));
         start();
     }

@@ -5,6 +5,8 @@ import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.KeyName;
+import dev.dunlin.node.keyspace.ValueKind;
+import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.DataFormat;
 import java.util.HashSet;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class SlotCopy {
     private final CommandContext context;
     private final MigrationSourceRules rules;
+    private final DataFormat format;
     private final SlotWalk walk;
     private final ChangedKeys changed;
 
@@ -40,7 +43,14 @@ final class SlotCopy {
     private int selected;
 
     /// @param nameBytesMax how much memory the names of changed keys may take
-    SlotCopy(CommandContext context, SlotSet slots, MigrationSourceRules rules, long nameBytesMax) {
+    /// @param format [DataFormat#REDIS] when the target is a Redis
+    SlotCopy(
+            CommandContext context,
+            SlotSet slots,
+            MigrationSourceRules rules,
+            long nameBytesMax,
+            DataFormat format) {
+        this.format = format;
         this.context = context;
         this.rules = rules;
         this.walk = new SlotWalk(context.keyspace(), slots);
@@ -87,18 +97,19 @@ final class SlotCopy {
                 rules.copied();
                 return;
             }
-        } while (due.isEmpty() && !batch.isFull());
+        } while (due.isEmpty() && !batch.isFull() && !rules.state().isLast());
     }
 
     private void visit(KeyBatch batch, int ref) {
         if (batch.hasExpired(ref)) {
             return;
         }
+        requireReadable(ref);
         if (SlicedDump.isLong(context.keyspace(), ref)) {
             due.add(walk.name(ref));
         } else {
             select(batch, walk.database());
-            batch.copy(walk.slot(), ref);
+            batch.copy(walk.slot(), ref, format);
         }
     }
 
@@ -112,10 +123,13 @@ final class SlotCopy {
             int ref = batch.find(key);
             if (ref == CommandContext.MISSING) {
                 batch.command(List.of(CommandContext.DEL, key.name()));
-            } else if (SlicedDump.isLong(context.keyspace(), ref)) {
+                continue;
+            }
+            requireReadable(ref);
+            if (SlicedDump.isLong(context.keyspace(), ref)) {
                 due.add(key);
             } else {
-                batch.copy(Slot.ofKey(key.name()), ref);
+                batch.copy(Slot.ofKey(key.name()), ref, format);
             }
         }
     }
@@ -135,6 +149,10 @@ final class SlotCopy {
     void continueLong(KeyBatch batch) {
         LongKey key = current != null ? current : begin(due.removeFirst());
         select(batch, key.name().database());
+        int ref = key.isBeingRead() ? batch.find(key.name()) : CommandContext.MISSING;
+        if (ref != CommandContext.MISSING) {
+            requireReadable(ref);
+        }
         switch (key.advance(batch)) {
             case MORE -> {
                 return;
@@ -151,11 +169,37 @@ final class SlotCopy {
         if (longKeys.add(name) && !rules.putsOffLongKeys()) {
             frozen.add(name);
         }
-        current = new LongKey(context, name, KeyBatch.Mode.COPY, DataFormat.COMMON);
+        current = new LongKey(context, name, KeyBatch.Mode.COPY, format);
         return current;
     }
 
+    /// Redis does not report a command that fails during an import, so it gets only the types that every build of it has.
+    private void requireReadable(int ref) {
+        if (format != DataFormat.REDIS) {
+            return;
+        }
+        long entry = context.entry(ref);
+        int kind = Entry.kind(entry);
+        if (!ValueKind.isString(kind)
+                && !ValueKind.isHash(kind)
+                && !ValueKind.isList(kind)
+                && !ValueKind.isSet(kind)
+                && !ValueKind.isSortedSet(kind)
+                && !ValueKind.isStream(kind)) {
+            rules.fail(
+                    "A key of type "
+                            + ValueKind.typeName(entry)
+                            + " cannot migrate atomically to Redis; use clusterctl or redis-cli --cluster reshard");
+        }
+    }
+
     private void select(KeyBatch batch, int database) {
+        if (database != 0 && format == DataFormat.REDIS) {
+            rules.fail(
+                    "The slots have keys in database "
+                            + database
+                            + ", which a Redis cluster lacks");
+        }
         if (database != selected) {
             selected = database;
             batch.select(database);

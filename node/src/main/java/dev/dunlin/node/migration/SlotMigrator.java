@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
@@ -19,8 +21,15 @@ import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.RespError;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// All slot migrations from and to this node, and what they leave behind.
 ///
@@ -33,6 +42,12 @@ public final class SlotMigrator implements SlotMigrations {
     private final OldCopies oldCopies;
     private final OutgoingMigrations senders;
     private final IncomingMigrations receivers;
+    private final ImportParts importParts;
+    private final MigrationHistory importLog;
+    private final RandomGenerator random;
+
+    /// The latest CLUSTER MIGRATION IMPORT. As in Redis, only one runs at a time.
+    private @Nullable ImportTask task;
 
     /// Slots that went to another node, and whose keys were not marked as old copies yet.
     private SlotSet lost = SlotSet.EMPTY;
@@ -53,9 +68,10 @@ public final class SlotMigrator implements SlotMigrations {
         this.loop = loop;
         this.cluster = cluster;
         this.context = context;
-        log =
-                new MigrationHistory(
-                        () -> settings.get(Directives.CLUSTER_SLOT_MIGRATION_LOG_MAX_LEN));
+        this.random = random;
+        IntSupplier endedMax = () -> settings.get(Directives.CLUSTER_SLOT_MIGRATION_LOG_MAX_LEN);
+        log = new MigrationHistory(endedMax);
+        importLog = new MigrationHistory(endedMax);
         oldCopies =
                 new OldCopies(
                         loop,
@@ -71,6 +87,16 @@ public final class SlotMigrator implements SlotMigrations {
         receivers =
                 new IncomingMigrations(
                         loop, settings, context.keyspace(), replication, cluster, log, oldCopies);
+        importParts =
+                new ImportParts(
+                        loop,
+                        sockets,
+                        settings,
+                        context,
+                        cluster,
+                        receivers,
+                        log,
+                        replication::endOfTurn);
     }
 
     private SlotSet slotsInUse() {
@@ -84,7 +110,7 @@ public final class SlotMigrator implements SlotMigrations {
 
     @Override
     public SlotSet coming() {
-        return receivers.slots();
+        return task == null ? receivers.slots() : receivers.slots().union(task.slots());
     }
 
     @Override
@@ -96,7 +122,59 @@ public final class SlotMigrator implements SlotMigrations {
 
     @Override
     public boolean cancel() {
-        return senders.cancel();
+        return senders.cancel(_ -> true) > 0;
+    }
+
+    @Override
+    public String beginImport(NodeId source, List<SlotRange> ranges) {
+        String name = NodeId.random(random).toString();
+        task = new ImportTask(importParts, new Offer(source, name, ranges));
+        importLog.add(task.record(), 0);
+        return name;
+    }
+
+    @Override
+    public void export(Client client, String name, Order order) {
+        senders.add(order, name, null).requestedBy(client);
+        senders.start();
+    }
+
+    @Override
+    public void exportToRedis(Client client, String name, Order order) {
+        senders.add(order, name, new RedisTargetLink(loop, client));
+        senders.start();
+    }
+
+    @Override
+    public boolean attachSnapshot(Client client, String name) {
+        return senders.attach(client, name);
+    }
+
+    @Override
+    public void acknowledged(Client client) {
+        senders.acknowledged(client);
+    }
+
+    @Override
+    public int cancelTasks(Predicate<String> names) {
+        boolean imported = task != null && names.test(task.record().name()) && task.cancel();
+        return senders.cancel(names) + (imported ? 1 : 0);
+    }
+
+    @Override
+    public List<SlotMigrationInfo> tasks() {
+        Set<String> names = new HashSet<>();
+        List<SlotMigrationInfo> all =
+                new ArrayList<>(importLog.shown(context.unixMs() - context.steadyMs()));
+        all.addAll(list());
+        all.removeIf(info -> !names.add(info.name()));
+        all.sort(Comparator.comparingLong(SlotMigrationInfo::createdMs).reversed());
+        return all;
+    }
+
+    /// {@return whether the writes of a Redis arrive for slots that this node imports}
+    public boolean importsFromRedis() {
+        return task != null && task.readsFromRedis();
     }
 
     @Override
@@ -191,6 +269,7 @@ public final class SlotMigrator implements SlotMigrations {
     /// A client has disconnected. If it has sent slots, the migration is over.
     public void clientGone(Client client) {
         receivers.clientGone(client);
+        senders.clientGone(client);
     }
 
     /// This node has become a primary or a replica.
@@ -198,6 +277,9 @@ public final class SlotMigrator implements SlotMigrations {
         lost = SlotSet.EMPTY;
         senders.fail("A failover occurred during slot migration");
         receivers.fail("A failover occurred during slot import");
+        if (task != null) {
+            task.fail("A failover occurred during slot import");
+        }
     }
 
     /// Lets each slot migration check its deadlines and the owner of its slots. Called at each tick, and when the cluster has changed.
@@ -207,6 +289,9 @@ public final class SlotMigrator implements SlotMigrations {
         }
         senders.checkProgress(cluster.view());
         receivers.checkProgress(cluster.view());
+        if (task != null) {
+            task.checkProgress(cluster.view());
+        }
         if (!lost.isEmpty() && cluster.viewOfPrimary() != null) {
             oldCopies.add(lost);
             lost = SlotSet.EMPTY;
@@ -217,5 +302,8 @@ public final class SlotMigrator implements SlotMigrations {
     /// Ends all connections, because the node stops.
     public void close() {
         senders.close();
+        if (task != null) {
+            task.close();
+        }
     }
 }

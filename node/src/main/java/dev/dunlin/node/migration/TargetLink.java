@@ -7,20 +7,22 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
 import org.jspecify.annotations.Nullable;
 
-/// The connection to the node that gets slots. It carries one request at a time, which may consist of many commands.
+/// The connection to the other Dunlin node of a slot migration. It carries one request at a time, which may consist of many commands.
 ///
 /// Thread: the node's loop.
-final class TargetLink extends SimpleChannelInboundHandler<ByteBuf> {
+final class TargetLink extends SimpleChannelInboundHandler<ByteBuf> implements MigrationLink {
     private static final int CONNECT_TIMEOUT_MS = 5000;
 
     /// The longest reply line from the target, in bytes.
-    private static final int LINE_BYTES_MAX = 64 * 1024;
+    static final int LINE_BYTES_MAX = 64 * 1024;
 
     /// Hears what happens, at the start of a turn. Nothing comes after [#close].
     interface Listener {
@@ -59,19 +61,7 @@ final class TargetLink extends SimpleChannelInboundHandler<ByteBuf> {
             int port,
             Listener listener) {
         var link = new TargetLink(loop, listener);
-        new Bootstrap()
-                .group(loop.eventLoop())
-                .channelFactory(sockets)
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
-                .handler(
-                        new ChannelInitializer<>() {
-                            @Override
-                            protected void initChannel(Channel opened) {
-                                opened.pipeline().addLast(link);
-                            }
-                        })
-                .connect(host, port)
+        connect(loop, sockets, host, port, link)
                 .addListener(connected -> {
                     if (!connected.isSuccess()) {
                         String reason = String.valueOf(connected.cause().getMessage());
@@ -81,6 +71,27 @@ final class TargetLink extends SimpleChannelInboundHandler<ByteBuf> {
         return link;
     }
 
+    static ChannelFuture connect(
+            NodeLoop loop,
+            ChannelFactory<Channel> sockets,
+            String host,
+            int port,
+            ChannelHandler handler) {
+        return new Bootstrap()
+                .group(loop.eventLoop())
+                .channelFactory(sockets)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
+                .handler(
+                        new ChannelInitializer<>() {
+                            @Override
+                            protected void initChannel(Channel opened) {
+                                opened.pipeline().addLast(handler);
+                            }
+                        })
+                .connect(host, port);
+    }
+
     private void tell(Runnable news) {
         if (!closed) {
             loop.turn();
@@ -88,8 +99,9 @@ final class TargetLink extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
-    /// Sends a request, and releases it. The last one must have been answered. One that gets no replies counts as answered when the socket has taken it.
-    void send(ByteBuf request, int replies) {
+    /// A request that gets no replies counts as answered when the socket has taken it.
+    @Override
+    public void send(ByteBuf request, int replies) {
         Channel open = channel;
         if (open == null || closed) {
             request.release();
@@ -105,7 +117,8 @@ final class TargetLink extends SimpleChannelInboundHandler<ByteBuf> {
                 });
     }
 
-    void close() {
+    @Override
+    public void close() {
         closed = true;
         Channel open = channel;
         if (open != null) {

@@ -331,7 +331,11 @@ final class NodeParts {
                 writeLog,
                 replication,
                 arrivedKeys,
-                new ClusterSide(services::cluster, services::inSync, policy::mayChangeByItself),
+                new ClusterSide(
+                        services::cluster,
+                        services::inSync,
+                        policy::mayChangeByItself,
+                        () -> !policy.holdsWrites() && policy.writeError() == null),
                 this::retryHeld,
                 random);
     }

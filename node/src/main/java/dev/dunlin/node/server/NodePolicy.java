@@ -27,11 +27,16 @@ final class NodePolicy implements NodeState {
     }
 
     boolean mayExpire() {
-        return mayChangeByItself() && !parts.settings.get(Directives.IMPORT_MODE);
+        return mayChangeByItself() && !followsAnotherClock();
     }
 
     boolean importsData() {
-        return parts.settings.get(Directives.IMPORT_MODE) && !parts.replication.isReplica();
+        return followsAnotherClock() && !parts.replication.isReplica();
+    }
+
+    /// {@return whether another server sends its writes here} They may be late, and must still find the keys that they change.
+    private boolean followsAnotherClock() {
+        return parts.settings.get(Directives.IMPORT_MODE) || parts.slotMigrator.importsFromRedis();
     }
 
     boolean isWritableReplica() {

@@ -58,7 +58,8 @@ class FailoverRequestTest {
                         0,
                         0,
                         0,
-                        0);
+                        0,
+                        null);
         var answer = new CompletableFuture<String>();
         FailoverRequest.send(
                 loop,

@@ -52,7 +52,8 @@ class HandOverTest {
                 offset,
                 0,
                 1,
-                1);
+                1,
+                null);
     }
 
     private static NodeView replica(NodeId id, String ip, long offset) {

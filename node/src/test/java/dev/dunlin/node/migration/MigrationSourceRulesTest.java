@@ -13,7 +13,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MigrationSourceRulesTest {
     private static final long SILENCE_MS = 60_000;
 
-    private final MigrationSourceRules rules = new MigrationSourceRules(false, SILENCE_MS);
+    private final MigrationSourceRules rules =
+            new MigrationSourceRules(false, SILENCE_MS, MigrationSourceRules.CLAIM_MS);
 
     private void until(State wanted) {
         rules.connecting(0);
@@ -31,7 +32,7 @@ class MigrationSourceRulesTest {
 
     @Test
     void givenPassword_whenConnected_thenItComesFirst() {
-        var locked = new MigrationSourceRules(true, SILENCE_MS);
+        var locked = new MigrationSourceRules(true, SILENCE_MS, MigrationSourceRules.CLAIM_MS);
         assertThat(locked.next(0, 0)).isEqualTo(Step.WAIT);
         locked.connected();
 
@@ -133,7 +134,7 @@ class MigrationSourceRulesTest {
         rules.checkProgress(SlotOwner.PARTNER, 0, 1001);
         assertThat(rules.state()).isEqualTo(State.SUCCESS);
 
-        var early = new MigrationSourceRules(false, SILENCE_MS);
+        var early = new MigrationSourceRules(false, SILENCE_MS, MigrationSourceRules.CLAIM_MS);
         early.checkProgress(SlotOwner.PARTNER, 0, 1);
         assertThat(early.message()).isEqualTo("Slots are no longer owned by myself");
     }

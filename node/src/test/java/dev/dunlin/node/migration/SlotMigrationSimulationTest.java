@@ -27,7 +27,8 @@ class SlotMigrationSimulationTest {
 
     private static final class World {
         private final Random random;
-        private final MigrationSourceRules source = new MigrationSourceRules(false, 5000);
+        private final MigrationSourceRules source =
+                new MigrationSourceRules(false, 5000, MigrationSourceRules.CLAIM_MS);
         private final MigrationTargetRules target = new MigrationTargetRules(5000, 0);
         private final int delayMsMax;
         private final long linkLostMs;

@@ -53,6 +53,7 @@ final class CommandShapes {
             cf.reserve NEW I [ BUCKETSIZE I ] [ MAXITERATIONS I ] [ EXPANSION I ]
             client|capa { S }
             client|durability ON|OFF
+            cluster|migration IMPORT|STATUS|CANCEL { I I }
             cluster|slot-load [ MEMORY ]
             trimslots RANGES # { I I }
             storedconfig|apply,storedconfig|check S

@@ -7,5 +7,6 @@ public sealed interface PingExtension
                 HumanNodenameExt,
                 ForgottenNodeExt,
                 ShardIdExt,
+                InternalSecretExt,
                 HistoryExt,
                 LocationExt {}

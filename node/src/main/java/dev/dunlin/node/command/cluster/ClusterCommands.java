@@ -88,7 +88,9 @@ public final class ClusterCommands {
         sub("meet",                  -4, ClusterCommands::meet,                NO_ASYNC_LOADING, ADMIN, STALE),
         sub("migrateslots",          -4, SlotMigrationCommands::migrateSlots,         NO_ASYNC_LOADING, ADMIN, STALE)
                 .reaching(Reach.ALL_DATABASES),
-        sub("myid",                   2, ClusterCommands::myId,                LOADING, STALE),
+        sub("migration",             -4, MigrationTaskCommands::migration,     NO_ASYNC_LOADING, ADMIN, STALE)
+                    .reaching(Reach.ALL_DATABASES),
+            sub("myid",                   2, ClusterCommands::myId,                LOADING, STALE),
         sub("myshardid",              2, ClusterCommands::myShardId,           LOADING, STALE),
         sub("nodes",                  2, ClusterCommands::nodes,               LOADING, STALE),
         sub("replicas",               3, ClusterCommands::replicas,            ADMIN, STALE),

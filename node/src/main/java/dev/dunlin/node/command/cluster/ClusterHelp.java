@@ -63,6 +63,8 @@ final class ClusterHelp {
                     "    Output format is an array where each array element is a map containing attributes of a link",
                     "MIGRATESLOTS SLOTSRANGE start-slot end-slot [start-slot end-slot ...] NODE node-id [SLOTSRANGE start-slot end-slot [start-slot end-slot ...] NODE node-id ...]",
                     "    Migrate the specified slot ranges from this node to the specified node.",
+                    "MIGRATION (IMPORT <start-slot> <end-slot> [...]|STATUS (ID <task-id>|ALL)|CANCEL (ID <task-id>|ALL))",
+                    "    Migrate slots from their owner to this node; list or cancel such tasks.",
                     "DURABILITY (STATUS|LOSSLESS [MIN-COPIES <count>]|ASYNC|RELEASE <node-id>|ACCEPT-LOSS)",
                     "    Show or change lossless mode for the shard of this node.",
                     "SLOT-STATS (SLOTSRANGE <start slot> <end slot>|ORDERBY <metric> [LIMIT <count>] [ASC|DESC])",

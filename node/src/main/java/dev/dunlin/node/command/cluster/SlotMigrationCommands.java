@@ -18,6 +18,7 @@ import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// CLUSTER MIGRATESLOTS, GETSLOTMIGRATIONS and CANCELSLOTMIGRATIONS of Valkey 9, and SYNCSLOTS, by
 /// which two nodes migrate slots between them. The SYNCSLOTS protocol is Dunlin's own, so slots
@@ -39,11 +40,11 @@ final class SlotMigrationCommands {
     /// @param end the argument after the last one
     private record Ranges(List<SlotRange> ranges, NodeView owner, int end) {}
 
-    private static SlotMigrations migrations(CommandContext ctx) {
+    static SlotMigrations migrations(CommandContext ctx) {
         return ctx.services().slotMigrations();
     }
 
-    private static CommandException refused(String text) {
+    static CommandException refused(String text) {
         return new CommandException(RespError.of("ERR " + text));
     }
 
@@ -80,7 +81,7 @@ final class SlotMigrationCommands {
         reply.ok();
     }
 
-    private static void checkThatItMayStart(ClusterView view) {
+    static void checkThatItMayStart(ClusterView view) {
         if (!view.isPrimary()) {
             throw refused("Slot migration can only be used on primary nodes.");
         }
@@ -172,9 +173,9 @@ final class SlotMigrationCommands {
             text(reply, "slot_ranges", move.slots());
             text(reply, "target_node", move.target());
             text(reply, "source_node", move.source());
-            number(reply, "create_time", move.created());
-            number(reply, "last_update_time", move.updated());
-            number(reply, "last_ack_time", move.heard());
+            number(reply, "create_time", move.createdMs() / 1000);
+            number(reply, "last_update_time", move.updatedMs() / 1000);
+            number(reply, "last_ack_time", move.heardMs() / 1000);
             text(reply, "state", move.state());
             text(reply, "message", move.message());
             // There is no process that copies pages.
@@ -183,12 +184,12 @@ final class SlotMigrationCommands {
         }
     }
 
-    private static void text(ReplyWriter reply, String field, String value) {
+    static void text(ReplyWriter reply, String field, String value) {
         reply.bulk(field);
         reply.bulk(value);
     }
 
-    private static void number(ReplyWriter reply, String field, long value) {
+    static void number(ReplyWriter reply, String field, long value) {
         reply.bulk(field);
         reply.integer(value);
     }
@@ -230,7 +231,8 @@ final class SlotMigrationCommands {
         }
     }
 
-    /// `SYNCSLOTS IMPORT SOURCE id TARGET id NAME name SLOTSRANGE first last ...`, then `PREPARE`, then `TAKE`, with the id of the migration in lossless mode
+    /// `SYNCSLOTS IMPORT SOURCE id TARGET id NAME name SLOTSRANGE first last ...`, then `PREPARE`, then `TAKE`, with the id of the migration in lossless mode.
+    /// A target sends `SYNCSLOTS EXPORT name id first last ...` to make the source begin.
     static void syncSlots(CommandContext ctx, Args args, ReplyWriter reply) {
         if (ctx.client().fromPrimary()) {
             PrimaryNotices.syncSlots(ctx, args);
@@ -238,6 +240,10 @@ final class SlotMigrationCommands {
             return;
         }
         ClusterMember member = ClusterCommands.member(ctx);
+        if (ctx.client().isInternal() && !ctx.inTransaction()) {
+            MigrationTaskCommands.syncSlotsOfRedis(ctx, args, reply);
+            return;
+        }
         if (args.is(2, "establish")) {
             throw new CommandException(OF_ANOTHER_SERVER);
         }
@@ -255,6 +261,15 @@ final class SlotMigrationCommands {
                 && args.is(7, "name")
                 && args.is(9, "slotsrange")) {
             reply.integer(migrations(ctx).expect(ctx.client(), offer(member.view(), args)));
+        } else if (args.is(2, "export") && args.count() >= 7 && ctx.mayBlock()) {
+            migrations(ctx)
+                    .export(
+                            ctx.client(),
+                            MigrationTaskCommands.taskName(args),
+                            MigrationTaskCommands.order(ctx, NodeId.parse(args.text(4)), args, 5));
+        } else if (Stream.of("conf", "sync", "rdbchannel", "ack")
+                .anyMatch(word -> args.is(2, word))) {
+            throw refused("CLUSTER SYNCSLOTS subcommands are only allowed for internal clients");
         } else {
             throw new CommandException(RespError.SYNTAX);
         }

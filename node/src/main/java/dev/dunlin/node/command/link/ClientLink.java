@@ -4,6 +4,7 @@ package dev.dunlin.node.command.link;
 import dev.dunlin.node.pubsub.Subscriber;
 import dev.dunlin.node.replication.ReplicaSession;
 import dev.dunlin.node.resp.ReplyWriter;
+import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
 
 /// The connection of a `Client`, as commands see it.
@@ -40,6 +41,11 @@ public interface ClientLink extends Subscriber.Outlet {
     /// anything that does not go through the reply writer, such as the stream to a replica. If the
     /// replies may not be sent yet, the connection is closed.
     void flushReplies();
+
+    /// Sends bytes that are not replies, and releases them. A failed write closes the connection.
+    ///
+    /// @param onSent called when the socket has taken them
+    void stream(ByteBuf bytes, Runnable onSent);
 
     /// Runs the commands that came in while the client was blocked.
     void resume();

@@ -4,6 +4,7 @@ package dev.dunlin.node.command.link;
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.node.replication.ReplicaSession;
 import dev.dunlin.node.resp.ReplyWriter;
+import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
 
 /// The link of a client that gets no replies.
@@ -43,6 +44,11 @@ public class NoLink implements ClientLink {
 
     @Override
     public void flushReplies() {}
+
+    @Override
+    public void stream(ByteBuf bytes, Runnable onSent) {
+        bytes.release();
+    }
 
     @Override
     public void resume() {}
