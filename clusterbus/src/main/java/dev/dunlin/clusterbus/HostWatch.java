@@ -7,15 +7,34 @@ import org.jspecify.annotations.Nullable;
 /// Notices when the data loop stalls, and when it resumes. If the bus kept answering for a data
 /// loop that hangs, other nodes would not take over its slots.
 final class HostWatch {
+    /// After a longer gap between two ticks, the whole process may have been frozen.
+    private static final long TICK_GAP_MS_MAX = 250;
+
     private boolean stalled;
+    private boolean stuck;
+    private long lastTickMs;
+
+    /// How much of the current stall the bus has been running for.
+    private long watchedMs;
 
     /// {@return the change to report to the engine, or null when there is none}
     @Nullable Event observe(long millisSinceLastTurn, long nodeTimeoutMs, long nowMs) {
+        watchedMs =
+                Math.min(
+                        millisSinceLastTurn,
+                        watchedMs + Math.min(nowMs - lastTickMs, TICK_GAP_MS_MAX));
+        lastTickMs = nowMs;
         boolean stalledNow = millisSinceLastTurn > nodeTimeoutMs;
-        if (stalledNow == stalled) {
-            return null;
+        if (stalledNow != stalled) {
+            stalled = stalledNow;
+            stuck = false;
+            return stalledNow ? new Event.HostStalled(nowMs) : new Event.HostResumed(nowMs);
         }
-        stalled = stalledNow;
-        return stalledNow ? new Event.HostStalled(nowMs) : new Event.HostResumed(nowMs);
+        // Redis counts the node timeout from the next ping, so it tolerates a little more too.
+        if (stalled && !stuck && watchedMs - nodeTimeoutMs > nodeTimeoutMs / 5) {
+            stuck = true;
+            return new Event.HostStuck(nowMs);
+        }
+        return null;
     }
 }

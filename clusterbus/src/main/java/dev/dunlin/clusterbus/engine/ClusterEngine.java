@@ -173,6 +173,7 @@ public final class ClusterEngine {
             case Event.KeysFound found -> strayKeys.found(found.slots());
             case Event.ConfigChanged changed -> adminCommands.configured(changed.config());
             case Event.HostStalled _ -> stalled();
+            case Event.HostStuck _ -> failures.declareMyselfFailed();
             case Event.HostResumed _ -> resumed();
         }
         return settle();

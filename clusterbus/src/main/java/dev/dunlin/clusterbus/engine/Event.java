@@ -84,6 +84,9 @@ public sealed interface Event {
     /// bus, so that a replica takes over.
     record HostStalled(long nowMs) implements Event {}
 
+    /// The stall has lasted for another fifth of the node timeout, while the bus was running.
+    record HostStuck(long nowMs) implements Event {}
+
     /// The data loop has resumed, or the host found out that it was frozen: the lease must be
     /// confirmed again.
     record HostResumed(long nowMs) implements Event {}

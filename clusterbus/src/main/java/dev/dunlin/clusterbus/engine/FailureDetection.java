@@ -301,6 +301,27 @@ final class FailureDetection {
         core.outbox.broadcast(core.table, new Fail(headers.header(), node.id()));
     }
 
+    /// Our data loop is stuck. The other nodes would need a second node timeout to notice our silence, so we tell them. We have given up
+    /// our lease already. This is done only where a failover is possible, because a failed primary stays failed for two node timeouts.
+    void declareMyselfFailed() {
+        Node myself = core.myself();
+        boolean replaceable =
+                myself.isVoter()
+                        && core.table.voters() > core.table.quorum()
+                        && myself.replicas.stream()
+                                .anyMatch(replica ->
+                                        !replica.has(
+                                                NodeFlags.PFAIL
+                                                        | NodeFlags.FAIL
+                                                        | NodeFlags.NO_FAILOVER));
+        if (core.outbox.muted() && replaceable) {
+            core.warn("data loop is stuck, asking for a failover");
+            core.outbox.mute(false);
+            core.outbox.broadcast(core.table, new Fail(headers.header(), myself.id()));
+            core.outbox.mute(true);
+        }
+    }
+
     /// Another node says that a majority agreed.
     void failReceived(Node node, Node sender) {
         if (node.isMyself() || node.isFailed()) {

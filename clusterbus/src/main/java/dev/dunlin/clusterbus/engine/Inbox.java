@@ -246,7 +246,7 @@ final class Inbox {
             return;
         }
         if (node == sender) {
-            // A restarted primary steps down; see Recovery.
+            // A primary steps down, because it has restarted (see Recovery) or is stuck.
             node.leaseReleased = true;
             node.declaredFailedMs = core.nowMs;
             node.nominatedUs = message.header().messageFlags().isForceAck();

@@ -331,6 +331,7 @@ public final class SimNode {
             case Event.KeysFound found -> new Event.KeysFound(found.slots(), nowMs);
             case Event.ConfigChanged changed -> new Event.ConfigChanged(changed.config(), nowMs);
             case Event.HostStalled _ -> new Event.HostStalled(nowMs);
+            case Event.HostStuck _ -> new Event.HostStuck(nowMs);
             case Event.HostResumed _ -> new Event.HostResumed(nowMs);
         };
     }

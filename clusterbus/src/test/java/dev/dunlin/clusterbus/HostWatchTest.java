@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.clusterbus.engine.Event;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class HostWatchTest {
+    private static final long TIMEOUT_MS = 3000;
+
+    private final HostWatch watch = new HostWatch();
+    private final List<Event> events = new ArrayList<>();
+
+    /// The data loop has last run at time 0.
+    private void tick(long fromMs, long toMs) {
+        for (long nowMs = fromMs; nowMs <= toMs; nowMs += 100) {
+            Event event = watch.observe(nowMs, TIMEOUT_MS, nowMs);
+            if (event != null) {
+                events.add(event);
+            }
+        }
+    }
+
+    @Test
+    void givenStalledLoop_whenTheBusKeepsRunning_thenItIsStuckAfterSixFifthsOfTheTimeout() {
+        tick(0, 9000);
+
+        assertThat(events).containsExactly(new Event.HostStalled(3100), new Event.HostStuck(3700));
+    }
+
+    @Test
+    void givenFrozenProcess_whenTheBusWakesUpFirst_thenTheLoopIsNotStuck() {
+        tick(0, 0);
+        tick(60_000, 61_000);
+
+        assertThat(events).containsExactly(new Event.HostStalled(60_000));
+    }
+}
