@@ -55,6 +55,7 @@ final class FailureDetection {
     }
 
     void tick() {
+        heartbeats.introduceNewMembers();
         pingRandomNode();
         for (Node node : core.table.nodes()) {
             if (node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE)) {

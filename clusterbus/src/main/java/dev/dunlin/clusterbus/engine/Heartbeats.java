@@ -29,13 +29,20 @@ import org.jspecify.annotations.Nullable;
 /// that got a complete section within half a node timeout gets only the changes: suspected nodes,
 /// and those that have just recovered. Changes spread as fast as in Redis, and takes no more
 /// bandwidth.
+///
+/// That would make a new cluster wait for several node timeouts. So a new member gets a long gossip section, and the nodes of a
+/// handshake announce each other to all nodes. They repeat that for a few seconds, because a node ignores the gossip of a sender that it
+/// does not know yet.
 final class Heartbeats {
+    private static final int NEW_MEMBER_ENTRIES_MAX = 32;
+    private static final long INTRODUCTION_INTERVAL_MS = 500;
     private static final int ENTRIES_MIN = 3;
     private static final int PICKS_PER_ENTRY = 3;
 
     private final Core core;
     private final HeaderComposer headers;
     private final Blacklist blacklist;
+    private long introducedMs;
 
     Heartbeats(Core core, HeaderComposer headers, Blacklist blacklist) {
         this.core = core;
@@ -111,6 +118,19 @@ final class Heartbeats {
         }
     }
 
+    /// Announces the nodes that have just finished a handshake with us.
+    void introduceNewMembers() {
+        if (core.nowMs - introducedMs >= INTRODUCTION_INTERVAL_MS
+                && core.table.nodes().stream().anyMatch(this::needsIntroduction)) {
+            introducedMs = core.nowMs;
+            announceToAll();
+        }
+    }
+
+    private boolean needsIntroduction(Node node) {
+        return node.metByUs && core.nowMs < node.newUntilMs;
+    }
+
     /// Pings every other node that has a vote, even if an earlier ping is still unanswered.
     void pingVoters() {
         for (Node node : core.table.nodes()) {
@@ -128,6 +148,9 @@ final class Heartbeats {
             if (receiver != null) {
                 receiver.fullGossipSentMs = core.nowMs;
             }
+        }
+        if (receiver != null && core.nowMs < receiver.newUntilMs) {
+            pickMany(chosen, receiver);
         }
         for (Node node : core.table.nodes()) {
             if (isNews(node) && node != receiver) {
@@ -149,8 +172,22 @@ final class Heartbeats {
             return false;
         }
         return node.isSuspected()
+                || needsIntroduction(node)
                 || (node.recoveredAtMs != 0
                         && core.nowMs - node.recoveredAtMs < core.config.nodeTimeoutMs());
+    }
+
+    private void pickMany(SortedSet<Node> chosen, Node receiver) {
+        List<Node> nodes = core.table.nodes();
+        int first = core.random.nextInt(nodes.size());
+        for (int i = 0; i < Math.min(nodes.size(), NEW_MEMBER_ENTRIES_MAX); i++) {
+            Node node = nodes.get((first + i) % nodes.size());
+            if (node != receiver
+                    && node.linked()
+                    && !node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE)) {
+                chosen.add(node);
+            }
+        }
     }
 
     private void pickRandom(SortedSet<Node> chosen, @Nullable Node receiver) {

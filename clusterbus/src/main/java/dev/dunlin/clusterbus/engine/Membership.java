@@ -21,6 +21,8 @@ final class Membership {
     /// The table never gets larger than this, whatever gossip and MEET bring.
     static final int NODES_MAX = 4096;
 
+    private static final long NEW_MEMBER_MS = 3000;
+
     private final Core core;
     private final Links links;
     private final Blacklist blacklist;
@@ -83,6 +85,8 @@ final class Membership {
         }
         core.table.rename(node, header.sender());
         node.lookupPending = false;
+        node.newUntilMs = core.nowMs + NEW_MEMBER_MS;
+        node.metByUs = true;
         node.clear(NodeFlags.HANDSHAKE | NodeFlags.MEET | NodeFlags.PRIMARY);
         node.set(header.isPrimary() ? NodeFlags.PRIMARY : NodeFlags.REPLICA);
         core.outbox.save();
@@ -195,6 +199,7 @@ final class Membership {
         }
         Node node = add(entry.node(), flags, addressOf(entry));
         if (node != null) {
+            node.newUntilMs = core.nowMs + NEW_MEMBER_MS;
             if (node.isFailed()) {
                 node.failedAtMs = core.nowMs;
             }

@@ -33,6 +33,12 @@ final class Node implements Comparable<Node> {
     /// What a Redis 8 node has announced last; never saved.
     @Nullable InternalSecret internalSecret;
 
+    /// Until when it counts as a new member, which is told of other nodes at once.
+    long newUntilMs;
+
+    /// Whether it has become a member by a handshake with us, so that the other nodes depend on us to hear of it.
+    boolean metByUs;
+
     /// Announced by the node, or else that of its primary, or else generated.
     ShardId shardId;
 
