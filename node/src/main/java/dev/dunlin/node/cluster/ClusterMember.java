@@ -255,6 +255,17 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         return leaving.contains(slot);
     }
 
+    /// {@return where this replica sends a reader of a missing key, or null} The mark counts only while its primary owns the slot.
+    ///
+    /// @param marked the node to which the primary has said that the slot migrates
+    public @Nullable NodeView migrationTarget(int slot, @Nullable NodeId marked) {
+        if (marked == null || isPrimary()) {
+            return null;
+        }
+        ClusterView now = view();
+        return now.health().ok() && now.myShardSlots().contains(slot) ? now.node(marked) : null;
+    }
+
     /// {@return the error for the client when this node does not serve its command, or null}
     ///
     /// @param missing counts the keys that this node does not have; called only when that matters

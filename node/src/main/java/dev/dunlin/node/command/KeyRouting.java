@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.Args;
@@ -103,6 +104,16 @@ public final class KeyRouting {
             return null;
         }
         boolean channels = has(client, command, Flag.PUBSUB);
+        NodeView target =
+                client.readOnly() && sameSlot && !channels && !writes(client, command)
+                        ? member.migrationTarget(
+                                firstSlot, ctx.keyspace().openSlots().targetOf(firstSlot))
+                        : null;
+        if (target != null && missing(ctx, client, command, args) > 0) {
+            return missing < keys
+                    ? RespError.TRY_AGAIN
+                    : member.askAt(firstSlot, target, client.sender().link().usesTls());
+        }
         boolean readOnly =
                 client.readOnly()
                         && !(mayLackKeys(ctx, member, firstSlot)

@@ -87,6 +87,9 @@ public interface SlotMigrations {
     /// Deletes what a migration has left of a slot, because an operator opens it for keys that MIGRATE sends.
     void opened(int slot);
 
+    /// Tells the replicas which slots SETSLOT has opened or closed.
+    void logOpenSlots();
+
     /// Deletes the keys of slots that this node does not serve, and logs that with DEL.
     ///
     /// @throws CommandException when a migration still needs some of these keys

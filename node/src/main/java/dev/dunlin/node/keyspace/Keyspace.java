@@ -36,6 +36,7 @@ public final class Keyspace implements AutoCloseable {
     private final KeptTables kept;
     private final FunctionLibraries libraries = new FunctionLibraries();
     private final MigratingSlots moving = new MigratingSlots();
+    private final OpenSlots openSlots = new OpenSlots();
 
     private @Nullable SnapshotHook snapshot;
     private boolean currentMark;
@@ -111,6 +112,10 @@ public final class Keyspace implements AutoCloseable {
         return moving;
     }
 
+    public OpenSlots openSlots() {
+        return openSlots;
+    }
+
     public int databases() {
         return databases.length;
     }
@@ -181,6 +186,7 @@ public final class Keyspace implements AutoCloseable {
             database.clear();
         }
         moving.clear();
+        openSlots.clear();
     }
 
     /// {@return how many keys a slot has in all databases}

@@ -40,6 +40,7 @@ public final class SlotMigrator implements SlotMigrations {
     private final CommandContext context;
     private final MigrationHistory log;
     private final OldCopies oldCopies;
+    private final OpenSlotLog openSlots;
     private final OutgoingMigrations senders;
     private final IncomingMigrations receivers;
     private final ImportParts importParts;
@@ -69,6 +70,7 @@ public final class SlotMigrator implements SlotMigrations {
         this.cluster = cluster;
         this.context = context;
         this.random = random;
+        openSlots = new OpenSlotLog(context.keyspace().openSlots(), writeLog, cluster);
         IntSupplier endedMax = () -> settings.get(Directives.CLUSTER_SLOT_MIGRATION_LOG_MAX_LEN);
         log = new MigrationHistory(endedMax);
         importLog = new MigrationHistory(endedMax);
@@ -207,6 +209,18 @@ public final class SlotMigrator implements SlotMigrations {
     }
 
     @Override
+    public void logOpenSlots() {
+        openSlots.update();
+    }
+
+    /// This replica becomes a primary, and goes on with the key-by-key migrations of its shard.
+    public void inheritOpenSlots() {
+        if (cluster.hasJoined()) {
+            openSlots.inherit();
+        }
+    }
+
+    @Override
     public void trim(SlotSet slots) {
         SlotSet inUse = slotsInUse();
         for (int slot = slots.next(0); slot >= 0; slot = slots.next(slot + 1)) {
@@ -287,6 +301,7 @@ public final class SlotMigrator implements SlotMigrations {
         if (!cluster.hasJoined()) {
             return;
         }
+        openSlots.update();
         senders.checkProgress(cluster.view());
         receivers.checkProgress(cluster.view());
         if (task != null) {

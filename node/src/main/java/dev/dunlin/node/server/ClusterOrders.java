@@ -67,6 +67,9 @@ final class ClusterOrders implements ClusterMember.Orders {
     /// Whether the node has begun to be a primary, and the bus has not been told yet which slots have keys.
     private boolean keysToReport;
 
+    /// Whether the node has been a primary since it started.
+    private boolean hasLed;
+
     /// @param flush deletes all keys as FLUSHALL does
     /// @param retryHeld runs the commands that waited for another state of the cluster
     /// @param stop ends the node
@@ -230,6 +233,10 @@ final class ClusterOrders implements ClusterMember.Orders {
     public void replicateFrom(NodeId newPrimary, String ip, int port, boolean fullSync) {
         LOG.info(
                 "replicating from node={} addr={}:{} full_sync={}", newPrimary, ip, port, fullSync);
+        if (!newPrimary.equals(primary) && (primary != null || hasLed)) {
+            // The new primary may not know these marks, and would never close them.
+            keyspace.openSlots().clear();
+        }
         primary = newPrimary;
         guards.pauseForRecovery(false);
         replication.follow(newPrimary, ip, port, !fullSync);
@@ -241,6 +248,7 @@ final class ClusterOrders implements ClusterMember.Orders {
     public void becomePrimary(HistoryStamp stamp) {
         LOG.info("promoted by the cluster offset={}", replication.log().offset());
         notePromotion();
+        slotMigrator.inheritOpenSlots();
         beginHistory(stamp);
     }
 
@@ -268,6 +276,7 @@ final class ClusterOrders implements ClusterMember.Orders {
     public void beginHistory(HistoryStamp stamp) {
         primary = null;
         keysToReport = true;
+        hasLed = true;
         replication.lead(stamp);
         guards.pauseForRecovery(false);
         report();

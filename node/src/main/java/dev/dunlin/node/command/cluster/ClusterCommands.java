@@ -98,7 +98,7 @@ public final class ClusterCommands {
         sub("reset",                 -2, ClusterCommands::reset,               ADMIN, STALE, Flag.NOSCRIPT),
         sub("saveconfig",             2, ClusterCommands::saveConfig,          NO_ASYNC_LOADING, ADMIN, STALE),
         sub("set-config-epoch",       3, ClusterCommands::setConfigEpoch,      NO_ASYNC_LOADING, ADMIN, STALE),
-        sub("setslot",               -4, ClusterCommands::setSlot,             NO_ASYNC_LOADING, ADMIN, STALE),
+        sub("setslot",               -4, SetSlotCommand::setSlot,              NO_ASYNC_LOADING, ADMIN, STALE),
         sub("shards",                 2, ClusterCommands::shards,              LOADING, STALE),
         sub("slaves",                 3, ClusterCommands::replicas,            ADMIN, STALE),
         sub("slot-load",             -2, SlotStats::slotLoad,                  ADMIN, STALE),
@@ -390,37 +390,6 @@ public final class ClusterCommands {
                     RespError.of("ERR Invalid config epoch specified: " + epoch));
         }
         execute(ctx, new ClusterCommand.SetConfigEpoch(epoch), reply);
-    }
-
-    private static void setSlot(CommandContext ctx, Args args, ReplyWriter reply) {
-        if (ctx.client().fromPrimary()) {
-            // Valkey tells its replicas which slots it opens. Dunlin learns that on the cluster
-            // bus.
-            reply.ok();
-            return;
-        }
-        member(ctx);
-        SlotMigrationCommands.checkThatNoSlotMoves(ctx);
-        int slot = SlotArguments.slot(args, 2);
-        ClusterCommand command;
-        if (args.is(3, "migrating") && args.count() == 5) {
-            command = new ClusterCommand.SetSlotMigrating(slot, args.text(4));
-        } else if (args.is(3, "importing") && args.count() == 5) {
-            command = new ClusterCommand.SetSlotImporting(slot, args.text(4));
-            ctx.services().slotMigrations().opened(slot);
-        } else if (args.is(3, "stable") && args.count() == 4) {
-            command = new ClusterCommand.SetSlotStable(slot);
-        } else if (args.is(3, "node") && args.count() == 5) {
-            command =
-                    new ClusterCommand.SetSlotNode(
-                            slot, args.text(4), ctx.keyspace().slotSize(slot));
-        } else {
-            throw new CommandException(
-                    RespError.of(
-                            "ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER"
-                                    + " HELP"));
-        }
-        execute(ctx, command, reply);
     }
 
     private static void shards(CommandContext ctx, Args args, ReplyWriter reply) {

@@ -47,7 +47,7 @@ final class ClusterHelp {
                     "    Reset current node (default: soft).",
                     "SET-CONFIG-EPOCH <epoch>",
                     "    Set config epoch of current node.",
-                    "SETSLOT <slot> (IMPORTING <node-id>|MIGRATING <node-id>|STABLE|NODE <node-id>)",
+                    "SETSLOT <slot> (IMPORTING <node-id>|MIGRATING <node-id>|STABLE|NODE <node-id>) [TIMEOUT <ms>]",
                     "    Set slot state.",
                     "REPLICAS <node-id>",
                     "    Return <node-id> replicas.",

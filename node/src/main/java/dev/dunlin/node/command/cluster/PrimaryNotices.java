@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.cluster;
 
+import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.keyspace.MigratingSlots;
+import dev.dunlin.node.keyspace.OpenSlots;
 import dev.dunlin.node.resp.Decimal;
 import java.util.function.Consumer;
 
@@ -18,12 +20,42 @@ final class PrimaryNotices {
     /// capabilities, in the stream to replicas and in files, and ignores them.
     private static final String MOVING_SLOTS = MigratingSlots.NAME + ":";
 
+    private static final String OPEN_SLOTS = OpenSlots.NAME + ":";
+
     private PrimaryNotices() {}
 
     /// `REPLCONF capa text` of a Dunlin primary.
     static void capability(CommandContext ctx, String text) {
         if (text.startsWith(MOVING_SLOTS)) {
             change(ctx, moving -> moving.read(text.substring(MOVING_SLOTS.length())));
+        } else if (text.startsWith(OPEN_SLOTS)) {
+            noteMigrating(ctx);
+            ctx.keyspace().openSlots().read(text.substring(OPEN_SLOTS.length()));
+        }
+    }
+
+    /// CLUSTER SETSLOT of a Valkey primary. The slot's new owner becomes known over the cluster bus.
+    static void setSlot(CommandContext ctx, Args args) {
+        boolean migrating = args.is(3, "migrating");
+        NodeId peer =
+                args.count() > 4 && (migrating || args.is(3, "importing"))
+                        ? NodeId.parse(args.text(4))
+                        : null;
+        noteMigrating(ctx);
+        ctx.keyspace()
+                .openSlots()
+                .set(
+                        SlotArguments.slot(args, 2),
+                        peer == null ? null : new OpenSlots.Mark(migrating, peer));
+    }
+
+    /// A migrating slot may be closed before the cluster bus names its new owner.
+    private static void noteMigrating(CommandContext ctx) {
+        ClusterMember member = ctx.services().cluster();
+        if (member != null) {
+            var slots = SlotSet.builder();
+            ctx.keyspace().openSlots().marks().keySet().forEach(slots::add);
+            member.copiedByPrimary(slots.build());
         }
     }
 

@@ -14,6 +14,7 @@ import dev.dunlin.formats.rdb.RdbValue;
 import dev.dunlin.formats.rdb.ValueCommands;
 import dev.dunlin.formats.rdb.VectorElements;
 import dev.dunlin.node.keyspace.MigratingSlots;
+import dev.dunlin.node.keyspace.OpenSlots;
 import io.netty.buffer.ByteBuf;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -73,8 +74,8 @@ public final class BaseText {
                     return;
                 }
                 case RdbRecord.Aux(String name, String value)
-                        when name.equals(MigratingSlots.NAME) ->
-                        commands.command("REPLCONF", "capa", MigratingSlots.NAME + ":" + value);
+                        when name.equals(MigratingSlots.NAME) || name.equals(OpenSlots.NAME) ->
+                        commands.command("REPLCONF", "capa", name + ":" + value);
                 case RdbRecord.Aux _, RdbRecord.ResizeDb _, RdbRecord.ModuleAux _ -> {}
             }
         }

@@ -15,6 +15,7 @@ import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.KeySlot;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.MigratingSlots;
+import dev.dunlin.node.keyspace.OpenSlots;
 import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
@@ -207,6 +208,7 @@ public final class KeyspaceLoader {
             case "repl-id" -> historyId = ReplicationId.parse(value).orElse(null);
             case "repl-offset" -> historyOffset = number(value);
             case MigratingSlots.NAME -> keyspace.moving().read(value);
+            case OpenSlots.NAME -> keyspace.openSlots().read(value);
             case MigratingSlots.REDIS_TASK -> keyspace.moving().readRedisTask(value, _ -> true);
             case "used-mem" -> usedMemoryThen = Math.max(0, number(value));
             default -> {}

@@ -7,6 +7,7 @@ import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.config.Version;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.MigratingSlots;
+import dev.dunlin.node.keyspace.OpenSlots;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.SnapshotCut;
 import io.netty.buffer.ByteBuf;
@@ -64,6 +65,10 @@ final class SnapshotFile implements AutoCloseable {
         writer.aux("aof-base", form.aofBase() ? 1 : 0);
         if (!moving.slots().isEmpty()) {
             writer.aux(MigratingSlots.NAME, moving.text());
+        }
+        OpenSlots open = keyspace.openSlots();
+        if (!open.marks().isEmpty()) {
+            writer.aux(OpenSlots.NAME, open.text(open.marks().keySet()));
         }
         form.functions().forEach(writer::function);
     }

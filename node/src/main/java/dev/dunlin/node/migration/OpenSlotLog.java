@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.migration;
+
+import dev.dunlin.clusterbus.engine.ClusterCommand;
+import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.node.command.KeyPayload;
+import dev.dunlin.node.command.log.WriteLog;
+import dev.dunlin.node.keyspace.OpenSlots;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Keeps the [OpenSlots] of a primary equal to the marks that the cluster bus has, and logs each change. It uses `REPLCONF capa`, which
+/// Redis, Valkey and earlier Dunlin releases accept and ignore.
+///
+/// Thread: owned by the node's loop.
+final class OpenSlotLog {
+    private final OpenSlots open;
+    private final WriteLog log;
+    private final ClusterSide cluster;
+
+    OpenSlotLog(OpenSlots open, WriteLog log, ClusterSide cluster) {
+        this.open = open;
+        this.log = log;
+        this.cluster = cluster;
+    }
+
+    /// Logs what has changed, unless the log must not grow now.
+    void update() {
+        ClusterView view = cluster.viewOfPrimary();
+        if (view == null) {
+            return;
+        }
+        Map<Integer, OpenSlots.Mark> wanted = new HashMap<>();
+        view.importing()
+                .forEach((slot, source) -> wanted.put(slot, new OpenSlots.Mark(false, source)));
+        view.migrating()
+                .forEach((slot, target) -> wanted.put(slot, new OpenSlots.Mark(true, target)));
+        if (wanted.equals(open.marks())) {
+            return;
+        }
+        Set<Integer> changed = new TreeSet<>(wanted.keySet());
+        changed.addAll(open.marks().keySet());
+        changed.removeIf(slot -> Objects.equals(wanted.get(slot), open.marks().get(slot)));
+        changed.forEach(slot -> open.set(slot, wanted.get(slot)));
+        if (log.isActive()) {
+            log.append(
+                    0,
+                    new byte[][] {
+                        KeyPayload.word("REPLCONF"),
+                        KeyPayload.word("capa"),
+                        KeyPayload.word(OpenSlots.NAME + ":" + open.text(changed))
+                    });
+        }
+    }
+
+    /// Opens the slots that the former primary had open. The bus refuses a mark that no longer fits the slot's owner. The others are
+    /// logged again, because the other replicas forget the marks of a former primary.
+    void inherit() {
+        open.marks()
+                .forEach((slot, mark) ->
+                        cluster.execute(
+                                mark.migrating()
+                                        ? new ClusterCommand.SetSlotMigrating(
+                                                slot, mark.peer().value())
+                                        : new ClusterCommand.SetSlotImporting(
+                                                slot, mark.peer().value())));
+        open.clear();
+    }
+}
