@@ -20,7 +20,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class FormationTest {
     private static final int NODES = 15;
     private static final int PRIMARIES = 5;
-    private static final long FORMED_MS_MAX = 5000;
+
+    /// As in Redis, a primary waits 5 s after it was without a majority, which a node without slots is.
+    private static final long FORMED_MS_MAX = 6000;
 
     enum Meetings {
         ALL_MEET_THE_FIRST,
