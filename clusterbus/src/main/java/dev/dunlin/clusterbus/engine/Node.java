@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.HistoryStamp;
+import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
@@ -28,6 +29,15 @@ final class Node implements Comparable<Node> {
     private int flags;
     NodeAddress address;
     @Nullable String humanNodename;
+
+    /// What a Redis 8 node has announced last; never saved.
+    @Nullable InternalSecret internalSecret;
+
+    /// Until when it counts as a new member, which is told of other nodes at once.
+    long newUntilMs;
+
+    /// Whether it has become a member by a handshake with us, so that the other nodes depend on us to hear of it.
+    boolean metByUs;
 
     /// Announced by the node, or else that of its primary, or else generated.
     ShardId shardId;
@@ -380,7 +390,8 @@ final class Node implements Comparable<Node> {
                             offset,
                             failureReports.size(),
                             outbound != null && outbound.open ? outbound.createdMs : 0,
-                            inbound != null ? inbound.createdMs : 0);
+                            inbound != null ? inbound.createdMs : 0,
+                            internalSecret);
         }
         return view;
     }

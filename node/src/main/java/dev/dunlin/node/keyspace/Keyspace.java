@@ -2,7 +2,6 @@
 package dev.dunlin.node.keyspace;
 
 import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.DebugAllocator;
@@ -41,6 +40,7 @@ public final class Keyspace implements AutoCloseable {
     private final FunctionLibraries libraries = new FunctionLibraries();
     private final MigratingSlots moving = new MigratingSlots();
     private final Redis88Data redis88Data = new Redis88Data();
+    private final OpenSlots openSlots = new OpenSlots();
 
     private @Nullable SnapshotHook snapshot;
     private boolean currentMark;
@@ -125,6 +125,10 @@ public final class Keyspace implements AutoCloseable {
         return redis88Data;
     }
 
+    public OpenSlots openSlots() {
+        return openSlots;
+    }
+
     public int databases() {
         return databases.length;
     }
@@ -194,7 +198,8 @@ public final class Keyspace implements AutoCloseable {
         for (Database database : databases) {
             database.clear();
         }
-        moving.slots(SlotSet.EMPTY);
+        moving.clear();
+        openSlots.clear();
     }
 
     /// {@return how many keys a slot has in all databases}

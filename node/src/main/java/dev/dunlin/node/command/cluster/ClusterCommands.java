@@ -59,6 +59,7 @@ public final class ClusterCommands {
         command("asking",      1,   ClusterCommands::asking,    "connection", FAST),
         command("readonly",    1,   ClusterCommands::readOnly,  "connection", LOADING, STALE, FAST),
         command("readwrite",   1,   ClusterCommands::readWrite, "connection", LOADING, STALE, FAST),
+        command("trimslots",  -5,   SlotMigrationCommands::trimSlots, "keyspace dangerous", WRITE),
         container("cluster",  -2,   "", subcommands()));
     }
 
@@ -87,7 +88,9 @@ public final class ClusterCommands {
         sub("meet",                  -4, ClusterCommands::meet,                NO_ASYNC_LOADING, ADMIN, STALE),
         sub("migrateslots",          -4, SlotMigrationCommands::migrateSlots,         NO_ASYNC_LOADING, ADMIN, STALE)
                 .reaching(Reach.ALL_DATABASES),
-        sub("myid",                   2, ClusterCommands::myId,                LOADING, STALE),
+        sub("migration",             -4, MigrationTaskCommands::migration,     NO_ASYNC_LOADING, ADMIN, STALE)
+                    .reaching(Reach.ALL_DATABASES),
+            sub("myid",                   2, ClusterCommands::myId,                LOADING, STALE),
         sub("myshardid",              2, ClusterCommands::myShardId,           LOADING, STALE),
         sub("nodes",                  2, ClusterCommands::nodes,               LOADING, STALE),
         sub("replicas",               3, ClusterCommands::replicas,            ADMIN, LOADING, STALE),
@@ -95,7 +98,7 @@ public final class ClusterCommands {
         sub("reset",                 -2, ClusterCommands::reset,               ADMIN, STALE, Flag.NOSCRIPT),
         sub("saveconfig",             2, ClusterCommands::saveConfig,          NO_ASYNC_LOADING, ADMIN, STALE),
         sub("set-config-epoch",       3, ClusterCommands::setConfigEpoch,      NO_ASYNC_LOADING, ADMIN, STALE),
-        sub("setslot",               -4, ClusterCommands::setSlot,             NO_ASYNC_LOADING, ADMIN, STALE),
+        sub("setslot",               -4, SetSlotCommand::setSlot,              NO_ASYNC_LOADING, ADMIN, STALE),
         sub("shards",                 2, ClusterCommands::shards,              LOADING, STALE),
         sub("slaves",                 3, ClusterCommands::replicas,            ADMIN, LOADING, STALE),
         sub("slot-load",             -2, SlotStats::slotLoad,                  ADMIN, STALE),
@@ -155,14 +158,10 @@ public final class ClusterCommands {
         }
     }
 
-    private static int slotAt(Args args, int argument) {
-        return args.intAt(argument, 0, Slot.COUNT - 1, RespError.INVALID_SLOT);
-    }
-
     private static List<SlotRange> singles(Args args) {
         List<SlotRange> ranges = new ArrayList<>();
         for (int i = 2; i < args.count(); i++) {
-            int slot = slotAt(args, i);
+            int slot = SlotArguments.slot(args, i);
             ranges.add(new SlotRange(slot, slot));
         }
         return ranges;
@@ -175,17 +174,7 @@ public final class ClusterCommands {
         }
         List<SlotRange> ranges = new ArrayList<>();
         for (int i = 2; i < args.count(); i += 2) {
-            int first = slotAt(args, i);
-            int last = slotAt(args, i + 1);
-            if (first > last) {
-                throw new CommandException(
-                        RespError.of(
-                                "ERR start slot number "
-                                        + first
-                                        + " is greater than end slot number "
-                                        + last));
-            }
-            ranges.add(new SlotRange(first, last));
+            ranges.add(SlotArguments.range(args, i));
         }
         return ranges;
     }
@@ -284,7 +273,7 @@ public final class ClusterCommands {
                     RespError.subcommandSyntax(
                             RespError.quoted(args.copy(1), args.bytes(1)), "CLUSTER"));
         }
-        int slot = slotAt(args, 2);
+        int slot = SlotArguments.slot(args, 2);
         if (args.count() == 4 && !args.is(3, "sync") && !args.is(3, "async")) {
             throw new CommandException(RespError.SYNTAX);
         }
@@ -401,37 +390,6 @@ public final class ClusterCommands {
                     RespError.of("ERR Invalid config epoch specified: " + epoch));
         }
         execute(ctx, new ClusterCommand.SetConfigEpoch(epoch), reply);
-    }
-
-    private static void setSlot(CommandContext ctx, Args args, ReplyWriter reply) {
-        if (ctx.client().fromPrimary()) {
-            // Valkey tells its replicas which slots it opens. Dunlin learns that on the cluster
-            // bus.
-            reply.ok();
-            return;
-        }
-        member(ctx);
-        SlotMigrationCommands.checkThatNoSlotMoves(ctx);
-        int slot = slotAt(args, 2);
-        ClusterCommand command;
-        if (args.is(3, "migrating") && args.count() == 5) {
-            command = new ClusterCommand.SetSlotMigrating(slot, args.text(4));
-        } else if (args.is(3, "importing") && args.count() == 5) {
-            command = new ClusterCommand.SetSlotImporting(slot, args.text(4));
-            ctx.services().slotMigrations().opened(slot);
-        } else if (args.is(3, "stable") && args.count() == 4) {
-            command = new ClusterCommand.SetSlotStable(slot);
-        } else if (args.is(3, "node") && args.count() == 5) {
-            command =
-                    new ClusterCommand.SetSlotNode(
-                            slot, args.text(4), ctx.keyspace().slotSize(slot));
-        } else {
-            throw new CommandException(
-                    RespError.of(
-                            "ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER"
-                                    + " HELP"));
-        }
-        execute(ctx, command, reply);
     }
 
     private static void shards(CommandContext ctx, Args args, ReplyWriter reply) {
