@@ -98,21 +98,55 @@ class ImportTest {
     }
 
     @Test
-void givenIdempotentAddsAsRedisLogsThem_whenImported_thenEntriesAndIdsAreThereOnce() throws IOException {
-    Path log = log(
-            "XADD s IDMP producer one 99999999999999-1 a 1",
-            "XADD s IDMP producer one * a 1",
-            "xadd s maxlen = 5 idmpauto producer 99999999999999-2 a 2 b 3",
-            "XADD s idmpauto producer * a 2 b 3");
+    void givenTheDataOfRedis88_whenImportedAndImportedBack_thenItIsTheSame() throws Exception {
+        TestServers source = open.add(TestServers.ofNewestRedis(temp));
+        TestServers back = open.add(TestServers.ofNewestRedis(temp));
+        source.fill();
+        source.run(
+                "HSETEX ttls PXAT 4000000000000 FIELDS 1 a 1",
+                "ARINSERT array a 1 2.5",
+                "ARSET array 5000 last",
+                "XNACK XADD3 g FATAL IDS 2 3-1 1-1",
+                "XCFGSET XADD3 IDMP-DURATION 86400",
+                "VADD vectors VALUES 2 1 2 element");
+        String id = source.run("XADD XADD3 IDMPAUTO producer * a b");
+        String stream = source.run("XINFO STREAM XADD3 FULL");
 
-    target.clusterctl(0, "import", log);
+        target.clusterctl(0, "import", "--from", source.address());
+        target.each("CONFIG", "SET", "rdb-format", "redis-8.8");
+        back.clusterctl(0, "import", "--from", target.address());
+        target.each("CONFIG", "SET", "rdb-format", "redis");
 
-    assertThat(target.run("XADD s IDMP producer one * a 1")).isEqualTo("99999999999999-1");
-    assertThat(target.run("XADD s IDMPAUTO producer * b 3 a 2")).isEqualTo("99999999999999-2");
-    assertThat(target.run("XLEN s")).isEqualTo("2");
-}
+        assertThat(back.contents()).isEqualTo(source.contents());
+        assertThat(back.run("XINFO STREAM XADD3 FULL")).isEqualTo(stream);
+        for (TestServers copy : List.of(target, back)) {
+            assertThat(copy.run("ARNEXT array")).isEqualTo("3");
+            assertThat(copy.run("HPEXPIRETIME ttls FIELDS 1 a")).isEqualTo("4000000000000");
+            assertThat(copy.run("XADD XADD3 IDMPAUTO producer * a b")).isEqualTo(id);
+        }
+        source.run("FLUSHALL", "ARSET array 0 x");
+        assertThat(cluster.clusterctl(4, "import", "--from", source.address()))
+                .contains("needs ARMSET, which the target does not have");
+    }
 
-@Test
+    @Test
+    void givenIdempotentAddsAsRedisLogsThem_whenImported_thenEntriesAndIdsAreThereOnce()
+            throws IOException {
+        Path log =
+                log(
+                        "XADD s IDMP producer one 99999999999999-1 a 1",
+                        "XADD s IDMP producer one * a 1",
+                        "xadd s maxlen = 5 idmpauto producer 99999999999999-2 a 2 b 3",
+                        "XADD s idmpauto producer * a 2 b 3");
+
+        target.clusterctl(0, "import", log);
+
+        assertThat(target.run("XADD s IDMP producer one * a 1")).isEqualTo("99999999999999-1");
+        assertThat(target.run("XADD s IDMPAUTO producer * b 3 a 2")).isEqualTo("99999999999999-2");
+        assertThat(target.run("XLEN s")).isEqualTo("2");
+    }
+
+    @Test
     void givenTimesThatHavePassedInALog_whenImported_thenOnlyTheLastOfEachKeyCounts()
             throws IOException {
         Path log =

@@ -2,11 +2,13 @@
 package dev.dunlin.cli.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.cli.Cli;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.testkit.Await;
+import dev.dunlin.clusterbus.testkit.InstalledServers;
 import dev.dunlin.clusterbus.testkit.NodeProgram;
 import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.clusterbus.testkit.RespClient;
@@ -50,6 +52,16 @@ final class TestServers implements Closeable {
         for (int node = 0; node < size; node++) {
             flock.start(List.of("/usr/bin/redis-server"), node, List.of(options));
         }
+        return flock.join();
+    }
+
+    /// Starts one Redis 8.8, or skips the calling test.
+    static TestServers ofNewestRedis(Path temp) throws Exception {
+        assumeTrue(
+                Files.isExecutable(Path.of(InstalledServers.REDIS_8_8)),
+                "Redis 8.8 is missing; run bin/dev setup");
+        var flock = new TestServers(temp, 1);
+        flock.start(List.of(InstalledServers.REDIS_8_8), 0, List.of());
         return flock.join();
     }
 

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Keeps docs/compatibility.md up to date, which lists the commands of Redis that a node has. See [GeneratedPage].
 class CompatibilityTest {
-    private static final String MISSING_OPTIONS = "`XADD IDMP` and `IDMPAUTO`; `XREADGROUP CLAIM`";
 
     /// What a command does differently from Redis, and why.
     private static final Map<String, String> NOTES =
@@ -75,7 +74,7 @@ class CompatibilityTest {
                             "replicas get `HSET` and `HPEXPIREAT`, so a replica without field TTLs keeps the fields until it gets `HDEL`; such a replica refuses a transaction that sets field TTLs"),
                     Map.entry(
                             "psync",
-                            "a replica that would lose field TTLs is refused a full sync; see [field TTLs](from-redis.md#field-ttls)"),
+                            "a replica that would lose field TTLs or [data of Redis 8.8](from-redis.md#data-of-redis-88) is refused a full sync; see [field TTLs](from-redis.md#field-ttls)"),
                     Map.entry(
                             "set",
                             "with an expiry time in the past, the key counts in `DBSIZE` and for `WATCH` until it is deleted, as in Redis 7; with `GET` and a digest of the wrong length, the reply is the error; Redis 8.8 sends the value and the error"),
@@ -108,15 +107,27 @@ class CompatibilityTest {
                             "function|load",
                             "the top level of a library may use Lua's standard libraries and read any field of `redis`, which Redis refuses, so that libraries and backups from earlier releases still load"),
                     Map.entry(
-                            "xgroup|setid",
-                            "an `ENTRIESREAD` above the number of added entries is kept, where Redis 8.8 lowers it"),
+                            "arinfo",
+                            "the fields after `next-insert-index` describe Dunlin's own nodes of up to 128 elements"),
+                    Map.entry(
+                            "arop",
+                            "decimal fractions are computed exactly, so the last digits can differ from those of Redis; there is no `-0`"),
+                    Map.entry(
+                            "argrep",
+                            "regular expressions have [a size limit](limits.md#size); `\\<` and `\\>` are the same as `\\b`; approximate matching (`{~1}`), `(?n)` and comments are refused"),
+                    Map.entry(
+                            "arget",
+                            "a number of 17 digits that Redis has saved as a float can come back as a shorter text of the same float"),
+                    Map.entry(
+                            "xadd",
+                            "replicas get `XIDMPRECORD` in place of `IDMP`, and do not count duplicates; trimming with `DELREF` or `ACKED` raises `max-deleted-entry-id`"),
                     Map.entry("vrange", "each call looks at every element of the set"),
                     Map.entry(
                             "unlink",
                             "the same as `DEL`, which frees large values in slices as well"),
                     Map.entry(
                             "xinfo|stream",
-                            "`radix-tree-nodes` is one more than `radix-tree-keys`: Dunlin's index is not a radix tree; the fields for `XADD IDMP` and `XNACK` are missing"));
+                            "`radix-tree-nodes` is one more than `radix-tree-keys`: Dunlin's index is not a radix tree; the fields for `XADD IDMP` appear only once the stream has used it or `XCFGSET`, and `nacked-count` only when it is not 0"));
 
     @TempDir private Path folder;
 
@@ -155,8 +166,7 @@ class CompatibilityTest {
                                     shown(names.stream().filter(name -> !ours.contains(name)))));
         }
         lines.add("");
-        lines.add("Missing options: " + MISSING_OPTIONS + ".");
-        lines.add("");
+
         lines.add("| command | note |");
         lines.add("|---|---|");
         new TreeMap<>(NOTES)

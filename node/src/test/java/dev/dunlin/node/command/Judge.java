@@ -3,14 +3,14 @@ package dev.dunlin.node.command;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dunlin.clusterbus.testkit.InstalledServers;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Objects;
 
 /// The real servers with which a node's replies are compared. `bin/dev setup` installs them.
 public enum Judge {
-    REDIS_8_8(fromCondaForge("redis-server", "8.8.0")),
-    VALKEY_9_1(fromCondaForge("valkey-server", "9.1.0")),
+    REDIS_8_8(InstalledServers.REDIS_8_8),
+    VALKEY_9_1(InstalledServers.VALKEY_9_1),
     /// Debian's, from the PATH.
     REDIS_7_0("redis-server");
 
@@ -18,17 +18,6 @@ public enum Judge {
 
     Judge(String program) {
         this.program = program;
-    }
-
-    private static String fromCondaForge(String name, String version) {
-        String cache = System.getenv("XDG_CACHE_HOME");
-        Path base =
-                cache == null || cache.isEmpty()
-                        ? Path.of(
-                                Objects.requireNonNullElse(System.getenv("HOME"), "/nonexistent"),
-                                ".cache")
-                        : Path.of(cache);
-        return base.resolve("dunlin", "tools", name + "-" + version, "bin", name).toString();
     }
 
     /// Starts the server, or skips the calling test and says why.

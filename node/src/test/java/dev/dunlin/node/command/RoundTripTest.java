@@ -154,8 +154,10 @@ class RoundTripTest {
             // Commands cannot create pending entries that were deleted, which the random streams
             // have.
             Map<String, String> fixed = DataSetText.of(first, Detail.OF_LOG);
-            fixed.keySet()
-                    .removeIf(key -> !key.startsWith("{}") && !fixed.get(key).startsWith("array"));
+            fixed.entrySet()
+                    .removeIf(line ->
+                            !line.getKey().startsWith("{}")
+                                    && !line.getValue().startsWith("array"));
             for (RespConnection server : List.of(ours, theirs)) {
                 Map<String, String> loaded = DataSetText.of(server, Detail.OF_LOG);
                 loaded.keySet().retainAll(fixed.keySet());

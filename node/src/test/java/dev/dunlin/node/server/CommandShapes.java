@@ -39,6 +39,13 @@ final class CommandShapes {
             """
             acl|dryrun default get|mget { K }
             acl|setuser S { on|allkeys|+@all|-get|RULE }
+            ardel,armget K { I }
+            ardelrange K { I I }
+            argetrange,arscan K 0|1000 I
+            argrep K - + { EXACT|MATCH|GLOB|RE S } [ AND ] [ NOCASE ] [ WITHVALUES ]
+            armset K { I S }
+            arop K 0 I SUM|MAX|XOR|USED
+            arring,arset K I { S }
             bf.add,bf.exists,cf.add,cf.addnx,cf.count,cf.del,cf.exists,delifeq,vrem,vgetattr,vismember K S
             bf.card,bf.debug,bf.info,cf.compact,cf.debug,cf.info,cms.info,topk.info,digest,vcard,vdim,vinfo K
             bf.insert K [ CAPACITY I ] [ ERROR D ] [ EXPANSION I ] ITEMS { S }
@@ -113,11 +120,13 @@ final class CommandShapes {
             waitaof 0|1 I I
             xack K group { ID }
             xackdel K group [ KEEPREF|DELREF|ACKED ] IDS # { ID }
-            xadd K [ MAXLEN|MINID [ ~ ] I ] * { S S }
+            xadd K [ IDMP S S ] [ MAXLEN|MINID [ ~ ] I ] * { S S }
             xautoclaim K group S 0 0 [ COUNT I ] [ JUSTID ]
             xclaim K group S 0 { ID } [ FORCE ] [ JUSTID ]
             xdelex K [ KEEPREF|DELREF|ACKED ] IDS # { ID }
             xgroup|create K S 0|$ [ MKSTREAM ]
+            xidmprecord K S S ID
+            xnack K group SILENT|FAIL IDS # { ID } [ FORCE ]
             xinfo|stream K [ FULL [ COUNT I ] ]
             xpending K group [ - + I ]
             xrange K - + [ COUNT I ]

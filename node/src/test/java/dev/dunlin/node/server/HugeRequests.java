@@ -31,6 +31,7 @@ final class HugeRequests {
                     "sortedset",
                     "geo",
                     "stream",
+                    "array",
                     "hyperloglog",
                     "bf",
                     "cf",

@@ -422,6 +422,7 @@ class HugeRequestsTest {
             int first = batch * each;
             c.add("HSET hash" + key, each, i -> (first + i) + padding + " v");
             c.add("RPUSH list" + key, each, i -> i % 2 + padding);
+            c.add("ARINSERT array" + key, each, i -> i + padding);
             c.add("SADD set" + key, each, i -> (first + i) + padding);
             c.add("ZADD sortedset" + key, each, i -> (first + i) + " " + (first + i) + padding);
             c.add("GEOADD geo" + key, each, i -> "1." + i + " 1 " + (first + i) + padding);

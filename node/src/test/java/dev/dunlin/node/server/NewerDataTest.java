@@ -133,6 +133,34 @@ class NewerDataTest {
     }
 
     @Test
+    void givenALongArrayAndAStreamWithNewerState_whenTheyMigrate_thenTheTargetHasThem()
+            throws Exception {
+        try (Node from = TestNodes.start(dir.resolve("from"), "enable-debug-command", "yes");
+                Node to = TestNodes.start(dir.resolve("to"), "enable-debug-command", "yes")) {
+            TestNodes.ask(
+                    from,
+                    "EVAL",
+                    "for i = 1, 60000 do redis.call('arinsert', 'array', 'the value ' .. i) end",
+                    "0");
+            String id = ask(from, "XADD stream IDMP producer id * a b");
+            ask(from, "XGROUP CREATE stream group 0");
+            ask(from, "XNACK stream group FATAL IDS 1 " + id.substring(1) + " FORCE");
+            String digest = ask(from, "DEBUG DIGEST");
+            String stream = ask(from, "XINFO STREAM stream FULL");
+
+            assertThat(ask(from, "MIGRATE 127.0.0.1 " + to.port() + "  0 30000 KEYS array stream"))
+                    .isEqualTo("+OK");
+
+            assertThat(ask(to, "DEBUG DIGEST")).isEqualTo(digest);
+            assertThat(ask(to, "ARNEXT array")).isEqualTo(":60000");
+            assertThat(ask(to, "XINFO STREAM stream FULL"))
+                    .isEqualTo(stream)
+                    .contains("$nacked-count :1");
+            assertThat(ask(to, "XADD stream IDMP producer id * a b")).isEqualTo(id);
+        }
+    }
+
+    @Test
     void givenHardRegularExpressions_whenArgrepRunsThem_thenItAnswersOrNamesItsLimit()
             throws Exception {
         try (Node node = TestNodes.start(dir)) {
