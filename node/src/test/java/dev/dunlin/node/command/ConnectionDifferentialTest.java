@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -101,7 +102,10 @@ class ConnectionDifferentialTest {
                 boolean same = true;
                 for (int j = 0; same && j < COMMANDS_PER_CONNECTION; j++) {
                     List<String> command = ConnectionGenerator.next(random);
-                    same = isStrange(command) || compare(command, sent, ours, theirs);
+                    same =
+                            isStrange(command)
+                                    || isLoginAfterMulti(command, sent)
+                                    || compare(command, sent, ours, theirs);
                 }
             }
         }
@@ -120,7 +124,7 @@ class ConnectionDifferentialTest {
         if (isHalfDone(command) && (our.isError() || their.isError())) {
             return false;
         }
-        if (!known.acceptable(command, our, their)) {
+        if (!known.acceptable(command, our, their) && !acceptableInExec(sent, our, their)) {
             fail(
                     "-Dseed=%d: %s%n ours   %s%n theirs %s%n after %s",
                     SEED, command, our, their, sent);
@@ -128,12 +132,32 @@ class ConnectionDifferentialTest {
         return our.isError() == their.isError();
     }
 
-    /// In a transaction, Valkey refuses CLIENT REPLY, and Redis 8.2 does not reply to a wrong password. Valkey also does not tell a
-    /// stranger which commands it has.
+    /// {@return whether each result of an EXEC is acceptable for one of the commands before it}
+    private static boolean acceptableInExec(List<List<String>> sent, Reply our, Reply their) {
+        int results = our.elements().size();
+        return sent.getLast().equals(List.of("EXEC"))
+                && results > 0
+                && results == their.elements().size()
+                && IntStream.range(0, results)
+                        .allMatch(i ->
+                                sent.stream()
+                                        .anyMatch(command ->
+                                                known.acceptable(
+                                                        command,
+                                                        our.elements().get(i),
+                                                        their.elements().get(i))));
+    }
+
+    /// In a transaction, Redis 8 does not reply to a wrong password.
+    private static boolean isLoginAfterMulti(List<String> command, List<List<String>> sent) {
+        return command.stream().anyMatch("auth"::equalsIgnoreCase)
+                && sent.contains(List.of("MULTI"));
+    }
+
+    /// In a transaction, Valkey refuses CLIENT REPLY. It also does not tell an unauthenticated client which commands it has.
     private static boolean isStrange(List<String> command) {
         return switch (command.getFirst()) {
-            case "MULTI" -> peer.isValkey() || (peer.redis() >= 800 && peer.redis() < 808);
-            case "NOSUCH" -> peer.isValkey();
+            case "MULTI", "NOSUCH" -> peer.isValkey();
             case "ACL" -> command.contains("CAT") && !CommandRows.CATEGORIES.contains("array");
             default -> false;
         };
