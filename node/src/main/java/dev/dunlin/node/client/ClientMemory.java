@@ -85,6 +85,12 @@ public final class ClientMemory {
     /// How many clients there were at the last measurement.
     private int measuredClients;
 
+    /// The part of [#measuredBytes] that was waiting to be sent.
+    private long measuredOutputBytes;
+
+    /// Whether much of that may have been sent since, in an earlier turn.
+    private boolean mayHaveDrained;
+
     /// The clients are measured again when they may have grown by so much, so that `maxmemory` sees it before the next tick.
     private long grownBytesMax;
 
@@ -170,9 +176,12 @@ public final class ClientMemory {
     /// {@return how many bytes all clients take now, without replicas and the link to the primary}
     public long measure() {
         long sum = 0;
+        measuredOutputBytes = 0;
+        mayHaveDrained = false;
         for (Client client : registry.all()) {
             if (counts(client)) {
                 sum += client.memoryBytes();
+                measuredOutputBytes += client.link().outputBufferBytes();
             }
         }
         measuredBytes = sum;
@@ -186,9 +195,9 @@ public final class ClientMemory {
         return measuredBytes;
     }
 
-    /// Measures again if clients have disconnected, because their memory is free.
-    public void forgetClosed() {
-        if (registry.count() < measuredClients) {
+    /// Measures again if clients have disconnected or may have read long replies, so that no key is evicted for memory that is free.
+    public void forgetFreed() {
+        if (mayHaveDrained || registry.count() < measuredClients) {
             measure();
         }
     }
@@ -204,6 +213,7 @@ public final class ClientMemory {
         if (grownBytes > grownBytesMax) {
             measure();
         }
+        mayHaveDrained = measuredOutputBytes > grownBytesMax;
         if (measuredBytes + grownBytes <= limitBytes || measure() <= limitBytes) {
             return;
         }

@@ -196,7 +196,7 @@ public final class MemoryLimit {
             }
             return true;
         }
-        clients.forgetClosed();
+        clients.forgetFreed();
         return !mayEvict.getAsBoolean() || evictUntilItFits();
     }
 

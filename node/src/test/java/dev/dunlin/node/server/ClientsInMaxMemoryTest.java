@@ -38,4 +38,22 @@ class ClientsInMaxMemoryTest {
             assertThat(writer.read().text()).isEqualTo("OK");
         }
     }
+
+    @Test
+    void givenLongReplies_whenTheirClientHasReadThem_thenTheyNoLongerCount() throws Exception {
+        try (Node node = TestNodes.start(dir, "maxmemory", "8mb");
+                var reader = new RespConnection(node.port());
+                var writer = new RespConnection(node.port())) {
+            writer.call("SETRANGE", "long", "1000000", "x");
+            reader.sendRaw("MGET" + " long".repeat(32) + "\r\n");
+            TestNodes.await(
+                    "the reply counts",
+                    30,
+                    () -> TestNodes.ask(node, "SET", "k", "v").startsWith("-OOM"));
+
+            assertThat(reader.read().elements()).hasSize(32);
+
+            assertThat(writer.call("SET", "k", "v").text()).isEqualTo("OK");
+        }
+    }
 }
