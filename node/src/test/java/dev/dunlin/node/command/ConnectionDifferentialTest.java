@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.clusterbus.testkit.Ports;
-import dev.dunlin.node.command.docs.CommandRows;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
@@ -158,7 +157,7 @@ class ConnectionDifferentialTest {
     private static boolean isStrange(List<String> command) {
         return switch (command.getFirst()) {
             case "MULTI", "NOSUCH" -> peer.isValkey();
-            case "ACL" -> command.contains("CAT") && !CommandRows.CATEGORIES.contains("array");
+
             default -> false;
         };
     }

@@ -107,7 +107,7 @@ public record KeySpec(List<String> flags, Begin begin, Find find) {
                 long keys = args.longAt(at);
                 int i = first + number.firstKey;
                 // If there are fewer arguments than keys, the command will fail, and has no keys.
-                if (keys > (args.count() - i) / number.step) {
+                if (keys > (args.count() - i + number.step - 1) / number.step) {
                     return;
                 }
                 for (long k = 0; k < keys; k++, i += number.step) {

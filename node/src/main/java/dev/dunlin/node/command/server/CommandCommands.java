@@ -11,7 +11,6 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
-import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.docs.CommandDocs;
 import dev.dunlin.node.command.docs.CommandRows;
 import dev.dunlin.node.command.docs.HelpText;
@@ -176,19 +175,10 @@ public final class CommandCommands {
                     found.positions.add(key + 2);
                     found.flags.add(flags);
                 });
-        boolean complete = !found.positions.isEmpty() && !beginsBehind(command, inner);
-        if (!complete && !command.has(Flag.NO_MANDATORY_KEYS)) {
+        if (found.positions.isEmpty() && !command.has(Flag.NO_MANDATORY_KEYS)) {
             throw new CommandException(WRONG_ARGUMENTS);
         }
         return found;
-    }
-
-    /// {@return whether some keys would begin after the last argument, such as the source keys of a PFMERGE that names none}
-    private static boolean beginsBehind(Command command, Args inner) {
-        return command.keySpecs().stream()
-                .anyMatch(spec ->
-                        spec.begin() instanceof KeySpec.Begin.Index(int position)
-                                && position >= inner.count());
     }
 
     private static void help(CommandContext ctx, Args args, ReplyWriter reply) {
