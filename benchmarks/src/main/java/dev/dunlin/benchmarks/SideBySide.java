@@ -122,6 +122,15 @@ public final class SideBySide implements Callable<Integer> {
             addAll(OTHER_TESTS);
             addAll(PersistenceTests.NAMES);
         }
+
+        List<String> forAnyServer() {
+            for (Command command : Command.values()) {
+                if (command.needsNewestRedis()) {
+                    remove(command.label());
+                }
+            }
+            return this;
+        }
     }
 
     @Spec private @Nullable CommandSpec spec;
@@ -153,8 +162,9 @@ public final class SideBySide implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             completionCandidates = Tests.class,
-            description = "Tests to run: ${COMPLETION-CANDIDATES}. Default: all.")
-    private List<String> tests = new Tests();
+            description =
+                    "Tests to run: ${COMPLETION-CANDIDATES}. Default: all but those from arset to xnack, which need Redis 8.8.")
+    private List<String> tests = new Tests().forAnyServer();
 
     @Option(
             names = {"-P", "--pipeline"},

@@ -60,6 +60,21 @@ public enum Command {
     PUBLISH_100       (":",     null,              request("PUBLISH", Command.CHANNEL, VALUE)),
     PUBLISH_1000      (":",     null,              request("PUBLISH", Command.CHANNEL, VALUE)),
 
+    /// From here to XNACK, the loads need Redis 8.8.
+    ARSET             (":",     "ARSET",           request("ARSET", "array", Word.offset(), VALUE)),
+    ARGET             ("$",     "ARSET",           request("ARGET", "array", Word.offset())),
+    ARRING            (":",     null,              request("ARRING", "ring", "10000", VALUE)),
+    ARGETRANGE_100    ("*",     "FILL_NUMBERS",    request("ARGETRANGE", "numbers", "0", "99")),
+    AROP_100          ("$",     "FILL_NUMBERS",    request("AROP", "numbers", "0", "99", "SUM")),
+    ARGREP_100        ("*",     "FILL_NUMBERS",    request("ARGREP", "numbers", "-", "+", "MATCH", "77")),
+    ARGREP_RE_100     ("*",     "FILL_NUMBERS",    request("ARGREP", "numbers", "-", "+", "RE", "^1[0-9]*7[05]$")),
+    INCREX            ("*",     null,              request("INCREX", number("cex:"), "UBOUND", "1000", "EX", "3600")),
+    /// Takes a lock and releases it.
+    DELEX             ("+:",    null,              request("SET", "lock", "token"), request("DELEX", "lock", "IFEQ", "token")),
+    XADD_IDMP         ("$",     null,              request("XADD", "xidmp", "IDMP", number("prd:", 100), number("iid:"), "MAXLEN", "~", "1000000", "*", "field", VALUE)),
+    /// Releases an entry and claims it again.
+    XNACK             (":*",    null,              request("XNACK", "xnack", "group", "FAIL", "IDS", "1", "1-1", "FORCE"),
+                                                   request("XREADGROUP", "GROUP", "group", "reader", "COUNT", "1", "CLAIM", "60000", "STREAMS", "xnack", ">")),
     /// What a client of Redis sends to have a write synced on the primary and on a replica.
     SET_WAITAOF       ("+*",    "SET",             request("SET", number("key:"), VALUE), request("WAITAOF", "1", "1", "0")),
 
@@ -73,6 +88,7 @@ public enum Command {
     FILL_BIG_HASH     (":",     null,              request("HSET", "big hash", number("fld:"), VALUE)),
     FILL_BIG_LIST     (":",     null,              request("RPUSH", "big list", number("elm:"))),
     FILL_STREAM       ("$",     null,              request("XADD", "stream", "*", "field", VALUE)),
+    FILL_NUMBERS      (":",     null,              request("ARRING", "numbers", "100", Word.offset())),
     FILL_LRANGE       (":",     null,              request("LPUSH", "lrange", VALUE)),
     FILL_SMEMBERS     (":",     null,              request("SADD", "smembers", number("elm:", 100))),
     FILL_HGETALL      (":",     null,              request("HSET", "hgetall", number("fld:", 100), VALUE));
@@ -149,6 +165,11 @@ public enum Command {
         return name().startsWith("FILL_") || this == SET_WAITAOF;
     }
 
+    /// {@return whether Redis has had it only since 8.8, or one of the releases just before}
+    public boolean needsNewestRedis() {
+        return compareTo(ARSET) >= 0 && compareTo(XNACK) <= 0;
+    }
+
     /// {@return whether the length of values makes no difference to it}
     public boolean isValueless() {
         return requests.stream().noneMatch(request -> request.words().contains(VALUE))
@@ -164,6 +185,12 @@ public enum Command {
     public List<String> preparation() {
         return switch (this) {
             case XREADGROUP -> List.of("XGROUP", "CREATE", "xgroup", "group", "$", "MKSTREAM");
+            case XNACK ->
+                    List.of(
+                            "EVAL",
+                            "redis.pcall('XADD', KEYS[1], '1-1', 'field', 'value') return redis.pcall('XGROUP', 'CREATE', KEYS[1], 'group', '$')",
+                            "1",
+                            "xnack");
             case EVALSHA_UNLOCK -> load(Script.UNLOCK);
             case EVALSHA_LIMITER -> load(Script.LIMITER);
             case EVALSHA_LOOP -> load(Script.LOOP);

@@ -172,7 +172,7 @@ final class ArrayGenerator {
                             "\u00e9\u00c9\0",
                             "a\nb");
             case 2, 3, 4 -> r.nextInt(2000) / 8.0 - 100 + "";
-            case 5 -> r.nextInt(100) + "." + r.nextInt(1000);
+            case 5 -> r.nextInt(pick(r, 100, Integer.MAX_VALUE)) + "." + r.nextInt(1000);
             case 6, 7, 8, 9, 10 -> "" + (r.nextInt(2000) - 100);
             default ->
                     String.join(

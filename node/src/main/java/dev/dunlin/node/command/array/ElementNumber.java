@@ -47,22 +47,43 @@ final class ElementNumber {
         int at = bytes > 0 && Memory.getByte(address) == '-' ? 1 : 0;
         boolean negative = at == 1;
         int point = -1;
-        int digits = 0;
         long number = 0;
+        if (bytes > DIGITS_MAX + 2) {
+            return false;
+        }
+        for (;
+                at + Long.BYTES <= bytes && isEightDigits(Memory.getLong(address + at));
+                at += Long.BYTES) {
+            number = number * POWERS_OF_TEN[Long.BYTES] + eightDigits(Memory.getLong(address + at));
+        }
         for (; at < bytes; at++) {
             int c = Memory.getByte(address + at);
-            if (c == '.' && point < 0) {
-                point = at;
-            } else if (c >= '0' && c <= '9' && digits < DIGITS_MAX) {
+            if (c >= '0' && c <= '9') {
                 number = number * 10 + (c - '0');
-                digits++;
+            } else if (c == '.' && point < 0) {
+                point = at;
             } else {
                 return false;
             }
         }
         unscaled = negative ? -number : number;
         scale = point < 0 ? 0 : bytes - point - 1;
-        return digits > 0;
+        int digits = bytes - (negative ? 1 : 0) - (point < 0 ? 0 : 1);
+        return digits > 0 && digits <= DIGITS_MAX;
+    }
+
+    private static boolean isEightDigits(long word) {
+        return (((word + 0x4646_4646_4646_4646L) | (word - 0x3030_3030_3030_3030L))
+                        & 0x8080_8080_8080_8080L)
+                == 0;
+    }
+
+    /// Combines neighbouring digits into pairs, then fours, then all. The first digit is the lowest byte.
+    private static long eightDigits(long word) {
+        long digits = word & 0x0F0F_0F0F_0F0F_0F0FL;
+        long pairs = (digits * 10 + (digits >>> 8)) & 0x00FF_00FF_00FF_00FFL;
+        long fours = (pairs * 100 + (pairs >>> 16)) & 0x0000_FFFF_0000_FFFFL;
+        return (fours * 10_000 + (fours >>> 32)) & 0xFFFF_FFFFL;
     }
 
     private boolean parseOther(long address, int bytes) {
@@ -130,7 +151,9 @@ final class ElementNumber {
     }
 
     private long scaledTo(int higherScale) {
-        return Math.multiplyExact(unscaled, POWERS_OF_TEN[higherScale - scale]);
+        return higherScale == scale
+                ? unscaled
+                : Math.multiplyExact(unscaled, POWERS_OF_TEN[higherScale - scale]);
     }
 
     /// {@return a negative number, 0 or a positive number, as this one is lower than, the same as, or higher than the other}
@@ -169,6 +192,12 @@ final class ElementNumber {
     String text() {
         if (infinity != 0) {
             return Double.isNaN(infinity) ? "nan" : infinity > 0 ? "inf" : "-inf";
+        }
+        if (other == null
+                && scale == 0
+                && unscaled > -POWERS_OF_TEN[17]
+                && unscaled < POWERS_OF_TEN[17]) {
+            return Long.toString(unscaled);
         }
         BigDecimal rounded =
                 finite().round(new MathContext(17, RoundingMode.HALF_EVEN)).stripTrailingZeros();

@@ -12,6 +12,11 @@ public final class ArrayCursor {
     private final ArrayNodes nodes;
     private int node;
     private long content;
+    private int count;
+
+    /// Whether the range may end in this node.
+    private boolean mayEnd;
+
     private int position;
     private int step;
     private long end;
@@ -49,22 +54,30 @@ public final class ArrayCursor {
     private void enter(int next) {
         node = next;
         content = next == Allocator.NULL ? 0 : chains.content(next);
+        count = next == Allocator.NULL ? 0 : ArrayNode.count(content);
+        mayEnd = true;
     }
 
     /// Moves to the next element. Returns false after the last one.
     public boolean next() {
+        position += step;
+        return (!mayEnd && position >= 0 && position < count) || nextAtEdge();
+    }
+
+    private boolean nextAtEdge() {
+        if (node != Allocator.NULL && (position < 0 || position >= count)) {
+            enter(step > 0 ? chains.next(node) : chains.previous(node));
+            position = step > 0 ? 0 : count - 1;
+        }
         if (node == Allocator.NULL) {
             return false;
         }
-        position += step;
-        if (position < 0 || position >= ArrayNode.count(content)) {
-            enter(step > 0 ? chains.next(node) : chains.previous(node));
-            if (node == Allocator.NULL) {
-                return false;
-            }
-            position = step > 0 ? 0 : ArrayNode.count(content) - 1;
-        }
-        return Long.compareUnsigned(index(), end) * step <= 0;
+        mayEnd = !isInRange(ArrayNode.index(content, step > 0 ? count - 1 : 0));
+        return isInRange(index());
+    }
+
+    private boolean isInRange(long index) {
+        return Long.compareUnsigned(index, end) * step <= 0;
     }
 
     /// {@return the index of the current element, unsigned}
