@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.stream.IntStream;
 
 /// Where replies about streams may differ from those of redis-server 7.0.15, and why.
 ///
@@ -170,14 +169,19 @@ final class StreamDifferences {
         if (ours.type() != theirs.type() || our.isEmpty() || our.size() != their.size()) {
             return ours.equals(theirs);
         }
-        return IntStream.range(0, our.size())
-                .allMatch(i ->
-                        our.size() == 4
-                                        && i == 2
-                                        && our.get(i).type() == ':'
-                                        && their.get(i).type() == ':'
-                                ? Math.abs(our.get(i).integer() - their.get(i).integer()) < CLOCK_MS
-                                : sameClaims(our.get(i), their.get(i)));
+        for (int i = 0; i < our.size(); i++) {
+            boolean isIdleTime =
+                    our.size() == 4
+                            && i == 2
+                            && our.get(i).type() == ':'
+                            && their.get(i).type() == ':';
+            if (!(isIdleTime
+                    ? Math.abs(our.get(i).integer() - their.get(i).integer()) < CLOCK_MS
+                    : sameClaims(our.get(i), their.get(i)))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static List<String> consumers(Reply reply) {
