@@ -47,6 +47,7 @@ final class BusLoop {
     private final NameLookups names;
     private final ClusterHost host;
     private final HostWatch hostWatch = new HostWatch();
+    private final MessageFilter filter = new MessageFilter();
     private final FrameCache frames = new FrameCache();
     private final ArrayDeque<Event> pending = new ArrayDeque<>();
     private final LinkTable links = new LinkTable();
@@ -123,6 +124,16 @@ final class BusLoop {
     /// link, so it would consider us failed for ever.
     private void dropInboundLinks() {
         links.inbound().forEach(this::drop);
+    }
+
+    MessageFilter filter() {
+        return filter;
+    }
+
+    void closeLinks(NodeId node, boolean outbound, boolean inbound) {
+        links.with(node).stream()
+                .filter(id -> id.inbound() ? inbound : outbound)
+                .forEach(this::drop);
     }
 
     private void drop(LinkId id) {
@@ -315,7 +326,11 @@ final class BusLoop {
 
         @Override
         public void onMessage(BusMessage message) {
-            feed(new Event.Received(id, message, clock.nowMs()));
+            if (!filter.drops(message)) {
+                feed(new Event.Received(id, message, clock.nowMs()));
+            } else if (filter.closesLink()) {
+                drop(id);
+            }
         }
 
         @Override

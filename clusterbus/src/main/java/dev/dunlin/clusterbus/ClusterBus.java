@@ -8,6 +8,7 @@ import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.Event;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.PersistedState;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.store.NodesConfException;
@@ -37,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -303,9 +305,26 @@ public final class ClusterBus implements AutoCloseable {
         submit(() -> bus.feed(new Event.KeysFound(slots, clock.nowMs())));
     }
 
-    /// Applies settings that were changed at run time.
+    /// Applies settings that were changed at run time, and waits like [#execute] until [#view] shows them.
     public void configure(EngineConfig config) {
-        submit(() -> bus.configure(config));
+        runAndWait(() -> bus.configure(config));
+    }
+
+    /// For tests: ignores the messages of one type from now on.
+    ///
+    /// @param type the number on the wire; -1 for none, -2 for all
+    public void dropMessages(int type) {
+        runAndWait(() -> bus.filter().type(type));
+    }
+
+    /// For tests: whether an ignored message closes its link.
+    public void closeLinkOnDrop(boolean close) {
+        runAndWait(() -> bus.filter().closesLink(close));
+    }
+
+    /// For tests: closes links with a node. They are opened again as after any failure.
+    public void closeLinks(NodeId node, boolean outbound, boolean inbound) {
+        runAndWait(() -> bus.closeLinks(node, outbound, inbound));
     }
 
     /// Changes `bind-source-addr` for new links.
@@ -321,13 +340,26 @@ public final class ClusterBus implements AutoCloseable {
     /// {@return every connection as it is now, for `CLUSTER LINKS`; empty when the bus has stopped
     /// or does not answer in time}
     public List<LinkView> links() {
+        return call(bus::links, List.of());
+    }
+
+    private void runAndWait(Runnable task) {
+        call(
+                () -> {
+                    task.run();
+                    return true;
+                },
+                false);
+    }
+
+    /// {@return what `task` returns on the bus loop, or `fallback` when the bus has stopped or does not answer in time}
+    private <T> T call(Supplier<T> task, T fallback) {
         Invariant.check(!loop.inEventLoop(), "the bus loop would wait for itself");
-        var answer = new CompletableFuture<List<LinkView>>();
-        if (!submit(() -> answer.complete(bus.links()))) {
-            return List.of();
+        var answer = new CompletableFuture<T>();
+        if (!submit(() -> answer.complete(task.get()))) {
+            return fallback;
         }
-        return answer.completeOnTimeout(List.of(), COMMAND_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .join();
+        return answer.completeOnTimeout(fallback, COMMAND_TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
     }
 
     /// {@return whether the bus loop still takes tasks}

@@ -70,6 +70,13 @@ final class LinkTable {
         return entries.keySet().stream().filter(LinkId::inbound).toList();
     }
 
+    List<LinkId> with(NodeId node) {
+        return entries.entrySet().stream()
+                .filter(entry -> node.equals(entry.getValue().node))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     List<LinkView> views() {
         var views = new ArrayList<LinkView>(entries.size());
         entries.forEach((id, entry) ->

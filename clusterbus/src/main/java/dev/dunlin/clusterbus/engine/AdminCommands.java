@@ -94,6 +94,27 @@ final class AdminCommands {
         return CommandResult.OK;
     }
 
+    /// Makes a replica an empty primary of a new shard. It stays a member of the cluster.
+    CommandResult leaveShard() {
+        Node myself = core.myself();
+        if (myself.isPrimary()) {
+            return CommandResult.OK;
+        }
+        manualFailover.reset();
+        core.table.migrating.clear();
+        core.table.importing.clear();
+        roles.becomePrimary();
+        myself.shardId = ShardId.random(core.random);
+        myself.touch();
+        core.outbox.host(new Effect.PromoteSelf(core.newStamp()));
+        core.outbox.host(new Effect.EmptyDatabase());
+        core.outbox.saveAndSync();
+        core.topologyChanged();
+        heartbeats.announceToAll();
+        core.info("left the shard, now an empty primary");
+        return CommandResult.OK;
+    }
+
     CommandResult reset(ClusterCommand.Reset command) {
         Node myself = core.myself();
         if (myself.isPrimary() && !command.databaseEmpty()) {

@@ -86,6 +86,9 @@ public sealed interface ClusterCommand {
     /// CLUSTER REPLICATE.
     record Replicate(String node, boolean databaseEmpty) implements ClusterCommand {}
 
+    /// CLUSTER REPLICATE NO ONE.
+    record LeaveShard() implements ClusterCommand {}
+
     /// CLUSTER RESET.
     record Reset(boolean hard, boolean databaseEmpty) implements ClusterCommand {}
 

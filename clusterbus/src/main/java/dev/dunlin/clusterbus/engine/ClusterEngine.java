@@ -275,6 +275,7 @@ public final class ClusterEngine {
             case ClusterCommand.SetConfigEpoch set -> adminCommands.setConfigEpoch(set);
             case ClusterCommand.Forget forget -> adminCommands.forget(forget);
             case ClusterCommand.Replicate replicate -> adminCommands.replicate(replicate);
+            case ClusterCommand.LeaveShard _ -> adminCommands.leaveShard();
             case ClusterCommand.Reset reset -> adminCommands.reset(reset);
             case ClusterCommand.Failover failover -> adminCommands.failover(failover);
             case ClusterCommand.CountFailureReports count ->

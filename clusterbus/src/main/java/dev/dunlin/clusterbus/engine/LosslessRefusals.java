@@ -26,6 +26,8 @@ final class LosslessRefusals {
                     ClusterCommand.TakeSlots _ ->
                     active ? ONLY_WHOLE_SLOTS : null;
             case ClusterCommand.Forget(String node) -> ifNeeded(NodeId.parse(node), core);
+            case ClusterCommand.LeaveShard _ ->
+                    core.myself().isReplica() ? ifNeeded(core.myself().id(), core) : null;
             case ClusterCommand.Reset _ -> ifNeeded(core.myself().id(), core);
             case ClusterCommand.Replicate(String node, boolean _) ->
                     replicate(core.table.find(node), core);

@@ -6,20 +6,7 @@ import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.MessageCounts;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.wire.BusMessage;
-import dev.dunlin.clusterbus.wire.Fail;
-import dev.dunlin.clusterbus.wire.FailoverAuthAck;
-import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
-import dev.dunlin.clusterbus.wire.KeeperMessage;
-import dev.dunlin.clusterbus.wire.LightPublish;
-import dev.dunlin.clusterbus.wire.Meet;
 import dev.dunlin.clusterbus.wire.MessageType;
-import dev.dunlin.clusterbus.wire.MfStart;
-import dev.dunlin.clusterbus.wire.Ping;
-import dev.dunlin.clusterbus.wire.Pong;
-import dev.dunlin.clusterbus.wire.Publish;
-import dev.dunlin.clusterbus.wire.PublishShard;
-import dev.dunlin.clusterbus.wire.Unknown;
-import dev.dunlin.clusterbus.wire.Update;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -145,7 +132,7 @@ final class Outbox {
 
     /// Only the types that Redis defines are counted.
     private static void count(long[] counts, BusMessage message) {
-        int type = typeOf(message);
+        int type = MessageType.codeOf(message);
         if (type < counts.length) {
             counts[type]++;
         }
@@ -200,24 +187,5 @@ final class Outbox {
 
     private static boolean readiesData(Effect effect) {
         return effect instanceof Effect.PromoteSelf || effect instanceof Effect.BeginHistory;
-    }
-
-    private static int typeOf(BusMessage message) {
-        return switch (message) {
-            case Ping _ -> MessageType.PING.code();
-            case Pong _ -> MessageType.PONG.code();
-            case Meet _ -> MessageType.MEET.code();
-            case Fail _ -> MessageType.FAIL.code();
-            case Publish _ -> MessageType.PUBLISH.code();
-            case PublishShard _ -> MessageType.PUBLISHSHARD.code();
-            case LightPublish light ->
-                    (light.sharded() ? MessageType.PUBLISHSHARD : MessageType.PUBLISH).code();
-            case FailoverAuthRequest _ -> MessageType.FAILOVER_AUTH_REQUEST.code();
-            case FailoverAuthAck _ -> MessageType.FAILOVER_AUTH_ACK.code();
-            case Update _ -> MessageType.UPDATE.code();
-            case MfStart _ -> MessageType.MFSTART.code();
-            case KeeperMessage _ -> KeeperMessage.TYPE;
-            case Unknown unknown -> unknown.type();
-        };
     }
 }

@@ -42,4 +42,23 @@ public enum MessageType {
     public static @Nullable MessageType ofCode(int code) {
         return code >= 0 && code < VALUES.length ? VALUES[code] : null;
     }
+
+    /// {@return the number of a message's type on the wire}
+    public static int codeOf(BusMessage message) {
+        return switch (message) {
+            case Ping _ -> PING.code();
+            case Pong _ -> PONG.code();
+            case Meet _ -> MEET.code();
+            case Fail _ -> FAIL.code();
+            case Publish _ -> PUBLISH.code();
+            case PublishShard _ -> PUBLISHSHARD.code();
+            case LightPublish light -> (light.sharded() ? PUBLISHSHARD : PUBLISH).code();
+            case FailoverAuthRequest _ -> FAILOVER_AUTH_REQUEST.code();
+            case FailoverAuthAck _ -> FAILOVER_AUTH_ACK.code();
+            case Update _ -> UPDATE.code();
+            case MfStart _ -> MFSTART.code();
+            case KeeperMessage _ -> KeeperMessage.TYPE;
+            case Unknown unknown -> unknown.type();
+        };
+    }
 }

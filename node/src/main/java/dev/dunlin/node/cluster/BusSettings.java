@@ -102,7 +102,9 @@ public final class BusSettings {
                 settings.get(Directives.CLUSTER_ALLOW_REPLICA_MIGRATION),
                 settings.get(Directives.CLUSTER_REQUIRE_FULL_COVERAGE),
                 settings.get(Directives.CLUSTER_REPLICA_NO_FAILOVER),
-                0,
+                Math.min(
+                        settings.get(Directives.CLUSTER_PING_INTERVAL),
+                        settings.get(Directives.CLUSTER_NODE_TIMEOUT) / 2),
                 settings.get(Directives.CLUSTER_BLACKLIST_TTL),
                 settings.get(Directives.CLUSTER_MANUAL_FAILOVER_TIMEOUT),
                 settings.awaitsNews() ? defaults.writableDelayMs() : 0);

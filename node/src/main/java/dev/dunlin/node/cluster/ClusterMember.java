@@ -56,6 +56,9 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
 
         void emptyDatabase();
 
+        /// This replica was told to leave its shard. It is about to become a primary, but replaces none.
+        void leftShard();
+
         /// This replica was told to take over, and waits until it has everything that its primary wrote.
         void takingOver(ClusterCommand.FailoverMode mode);
 
@@ -193,6 +196,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
 
     /// Carries out a CLUSTER command; its result is visible in [#view] at once.
     public CommandResult execute(ClusterCommand command) {
+        boolean wasReplica = !isPrimary();
         CommandResult result = bus.execute(command);
         refreshView();
         if (!(result instanceof CommandResult.Ok)) {
@@ -200,6 +204,8 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         }
         if (command instanceof ClusterCommand.Failover(var mode)) {
             orders.takingOver(mode);
+        } else if (command instanceof ClusterCommand.LeaveShard && wasReplica) {
+            orders.leftShard();
         } else if (command instanceof ClusterCommand.SetSlotMigrating(int slot, String _)) {
             moves.put(slot, ++lastMove);
         }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeyRouting {
     private int firstSlot;
     private boolean sameSlot;
+    private boolean shardChannels;
     private int keys;
     private int missing;
     private boolean countMissing;
@@ -126,7 +127,7 @@ public final class KeyRouting {
                 has(client, command, Flag.WRITE),
                 command.name().equals("migrate"),
                 client.asking() || command.has(Flag.ASKING),
-                readOnly || command.has(Flag.PUBSUB),
+                readOnly || shardChannels,
                 channels,
                 client.sender().link().usesTls());
     }
@@ -203,6 +204,7 @@ public final class KeyRouting {
             CommandContext ctx, Client client, Command command, Args args, boolean count) {
         firstSlot = -1;
         sameSlot = true;
+        shardChannels = false;
         keys = 0;
         missing = 0;
         countMissing = count;
@@ -232,6 +234,7 @@ public final class KeyRouting {
                         sameSlot = false;
                     }
                     keys++;
+                    shardChannels |= command.has(Flag.PUBSUB);
                     // CLUSTERSCAN's cursor has a slot, but is not a key that could have moved.
                     if (countMissing && command.hasKeys() && isMissing(ctx, args, key, slot)) {
                         missing++;

@@ -95,6 +95,8 @@ final class AcceptedDirectives {
         cluster.mutable("slot-migration-max-failover-repl-bytes", longInteger(-1, LONG_MAX), 0L);
         cluster.mutable("cluster-slot-migration-handoff-max-lag-bytes", hugeMemory(), 1L << 20);
         cluster.mutable("cluster-slot-migration-write-pause-timeout", longInteger(0, LONG_MAX), 10_000L);
+        cluster.mutable("cluster-slot-migration-sync-buffer-drain-timeout", longInteger(0, LONG_MAX), 60_000L);
+        cluster.mutable("cluster-slot-migration-max-archived-tasks", integer(1, MAX), 32);
         cluster.mutable("cluster-config-save-behavior", oneOf("sync", "best-effort"), "sync");
         cluster.mutable("cluster-compatibility-sample-ratio", integer(0, 100), 0);
 

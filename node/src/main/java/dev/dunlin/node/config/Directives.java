@@ -247,6 +247,8 @@ public final class Directives {
             "file with the node's identity and what it knows of the cluster; the node alone writes it");
     public static final Setting<Long> CLUSTER_NODE_TIMEOUT = CLUSTER.mutable("cluster-node-timeout", longInteger(0, Long.MAX_VALUE), 15000L,
             "milliseconds without an answer after which a node counts as failed");
+    public static final Setting<Long> CLUSTER_PING_INTERVAL = CLUSTER.mutable("cluster-ping-interval", longInteger(0, Long.MAX_VALUE), 0L,
+            "most milliseconds between two pings to a node; 0, or anything longer, means half the node timeout");
     public static final Setting<Integer> CLUSTER_PORT = CLUSTER.fixed("cluster-port", integer(0, 65535), 0,
             "port for other nodes; 0 for `port` + 10000, or with `tls-cluster` for `tls-port` + 10000");
     public static final Setting<String> CLUSTER_ANNOUNCE_IP = CLUSTER.mutable("cluster-announce-ip", text(), "",

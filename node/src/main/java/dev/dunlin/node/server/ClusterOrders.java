@@ -289,6 +289,12 @@ final class ClusterOrders implements ClusterMember.Orders {
     }
 
     @Override
+    public void leftShard() {
+        primary = null;
+        keyspace.openSlots().clear();
+    }
+
+    @Override
     public void takingOver(ClusterCommand.FailoverMode mode) {
         observation
                 .promotions()

@@ -161,7 +161,11 @@ final class MixedCluster implements AutoCloseable {
 
     /// Runs redis-cli, and fails if it fails.
     static String redisCli(String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("redis-cli"));
+        return run("redis-cli", words);
+    }
+
+    static String run(String program, String... words) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(program));
         command.addAll(List.of(words));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();

@@ -94,7 +94,7 @@ public final class ClusterCommands {
         sub("myshardid",              2, ClusterCommands::myShardId,           LOADING, STALE),
         sub("nodes",                  2, ClusterCommands::nodes,               LOADING, STALE),
         sub("replicas",               3, ClusterCommands::replicas,            ADMIN, STALE),
-        sub("replicate",              3, ClusterCommands::replicate,           NO_ASYNC_LOADING, ADMIN, STALE),
+        sub("replicate",             -3, ClusterCommands::replicate,           NO_ASYNC_LOADING, ADMIN, STALE),
         sub("reset",                 -2, ClusterCommands::reset,               ADMIN, STALE, Flag.NOSCRIPT),
         sub("saveconfig",             2, ClusterCommands::saveConfig,          NO_ASYNC_LOADING, ADMIN, STALE),
         sub("set-config-epoch",       3, ClusterCommands::setConfigEpoch,      NO_ASYNC_LOADING, ADMIN, STALE),
@@ -366,7 +366,16 @@ public final class ClusterCommands {
     }
 
     private static void replicate(CommandContext ctx, Args args, ReplyWriter reply) {
-        execute(ctx, new ClusterCommand.Replicate(args.text(2), ctx.keyspace().isEmpty()), reply);
+        if (args.count() == 3) {
+            execute(
+                    ctx,
+                    new ClusterCommand.Replicate(args.text(2), ctx.keyspace().isEmpty()),
+                    reply);
+        } else if (args.count() == 4 && args.is(2, "no") && args.is(3, "one")) {
+            execute(ctx, new ClusterCommand.LeaveShard(), reply);
+        } else {
+            throw new CommandException(RespError.wrongArity("cluster|replicate"));
+        }
     }
 
     private static void reset(CommandContext ctx, Args args, ReplyWriter reply) {

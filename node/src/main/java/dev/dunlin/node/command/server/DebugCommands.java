@@ -80,6 +80,25 @@ public final class DebugCommands {
                 ctx.services().slotMigrations().haltAt(args.text(2));
                 reply.ok();
             }
+            case "drop-cluster-packet-filter" -> {
+                require(args, 3);
+                DebugCluster.bus(ctx)
+                        .dropMessages(
+                                Math.clamp(args.longAt(2), Integer.MIN_VALUE, Integer.MAX_VALUE));
+                reply.ok();
+            }
+            case "close-cluster-link-on-packet-drop" -> {
+                require(args, 3);
+                DebugCluster.bus(ctx).closeLinkOnDrop(leadingInteger(args.text(2)) != 0);
+                reply.ok();
+            }
+            case "clusterlink" -> {
+                if (args.count() != 5 || !args.is(2, "kill")) {
+                    throw unknown(args);
+                }
+                DebugCluster.killLinks(ctx, args);
+                reply.ok();
+            }
             case "digest" -> {
                 require(args, 2);
                 reply.simple(digest(ctx).all());
@@ -222,6 +241,12 @@ public final class DebugCommands {
                 List.of(
                         "ASSERT",
                         "    Crash by assertion failed.",
+                        "CLOSE-CLUSTER-LINK-ON-PACKET-DROP <0|1>",
+                        "    With 1, a message that the filter drops also closes its link.",
+                        "CLUSTERLINK KILL <to|from|all> <node-id>",
+                        "    Close the cluster bus links to or from a node.",
+                        "DROP-CLUSTER-PACKET-FILTER <type>",
+                        "    Ignore cluster bus messages of this type number; -1 for none, -2 for all.",
                         "DIGEST",
                         "    Output a hex signature representing the current DB content.",
                         "DIGEST-VALUE <key> [<key> ...]",
