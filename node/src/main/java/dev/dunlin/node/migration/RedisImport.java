@@ -140,6 +140,8 @@ final class RedisImport implements RedisSourceChannel.Listener {
         read(requireNonNull(snapshot));
         if (phase == Phase.SNAPSHOT) {
             requireOpen(snapshot);
+            // The child process that writes the snapshot outlives a source that was killed.
+            requireOpen(main);
         } else if (phase == Phase.AWAITING_REPLICAS) {
             whenReplicated(IncomingMigrations.REPLICAS_MS_MAX, () -> phase = Phase.STREAM);
         }

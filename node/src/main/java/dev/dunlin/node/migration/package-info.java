@@ -11,6 +11,8 @@
 /// |---|---|---|---|
 /// | source | [OutgoingMigrations] | [MigrationSource] | [MigrationSourceRules] |
 /// | target | [IncomingMigrations] | [MigrationTarget] | [MigrationTargetRules] |
+///
+/// CLUSTER MIGRATION uses the same parts. [ImportTask] starts it at the target. [RedisTargetLink] and [RedisImport] speak Redis's protocol.
 @NullMarked
 package dev.dunlin.node.migration;
 
