@@ -28,7 +28,7 @@ class CompatibilityTest {
             Map.ofEntries(
                     Map.entry(
                             "debug",
-                            "what tests need: `DIGEST`, `DIGEST-VALUE`, `OBJECT`, `SLEEP`, `SET-ACTIVE-EXPIRE`, `ERROR`, `RELOAD`, `LOADAOF`, `LOG`, `PANIC`, `ASSERT`, `PROTOCOL`, and [`POPULATE`](limits.md#debug-populate)"),
+                            "what tests need: `DIGEST`, `DIGEST-VALUE`, `OBJECT`, `SLEEP`, `SET-ACTIVE-EXPIRE`, `ERROR`, `RELOAD`, `LOADAOF`, `LOG`, `PANIC`, `ASSERT`, `CLUSTERLINK`, `DROP-CLUSTER-PACKET-FILTER`, `CLOSE-CLUSTER-LINK-ON-PACKET-DROP`, `PROTOCOL`, and [`POPULATE`](limits.md#debug-populate)"),
                     Map.entry(
                             "eval",
                             "`redis.set_repl` accepts only `redis.REPL_ALL`; `redis.breakpoint` and `redis.debug` do nothing; `server` is the same table as `redis`, without Valkey's version constants; in a transaction, a script without keys may use another slot than the transaction"),
@@ -56,6 +56,19 @@ class CompatibilityTest {
                     Map.entry(
                             "storedconfig",
                             "only in Dunlin; see [stored configuration](operations.md#change-settings-users-and-functions)"),
+                    Map.entry(
+                            "cluster|migration",
+                            "between Dunlin nodes and Redis 8.4 or later; functions are not copied; a failed import is not retried once keys have arrived; replicas list no tasks, and `CLUSTER INFO` has no `cluster_slot_migration_*` fields; see [limits](limits.md#slot-migration)"),
+                    Map.entry("cluster|replicate", "`NO ONE` as in Valkey"),
+                    Map.entry(
+                            "cluster|setslot",
+                            "replicas learn of open slots, as in Valkey; the reply waits for them only with `TIMEOUT`, and the change stays after `NOREPLICAS`"),
+                    Map.entry(
+                            "cluster|syncslots",
+                            "Redis's subcommands need the internal secret, which [opens nothing else](security.md#the-internal-secret-of-redis); Valkey's are refused"),
+                    Map.entry(
+                            "trimslots",
+                            "deletes the keys at once, and replicas get `DEL`; refused in a transaction, and for slots that are being imported atomically"),
                     Map.entry(
                             "cluster|migrateslots",
                             "only to Dunlin nodes; keys that have arrived count in `DBSIZE` and `SCAN` of the target before the migration ends"),
