@@ -132,14 +132,11 @@ class ClusterAdminTest {
         int second = cluster.dunlin();
         String seed = address(first);
         cli("create " + seed + " " + address(second) + " " + address(third) + " --cluster-yes");
-        await(
-                "the cluster is up",
-                () -> Stream.of(first, second, third).allMatch(JudgedCluster::isOk));
-        cluster.fill(first);
-
         cli("add-node " + address(added) + " " + seed);
         cluster.awaitAgreement();
-        await("the new node is up", () -> JudgedCluster.isOk(added));
+        cluster.awaitUp();
+        cluster.fill(first);
+
         cli(
                 "reshard "
                         + seed

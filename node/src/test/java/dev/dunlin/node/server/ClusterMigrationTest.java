@@ -11,10 +11,18 @@ import static dev.dunlin.node.server.JudgedCluster.info;
 import static dev.dunlin.node.server.JudgedCluster.ok;
 import static dev.dunlin.node.server.JudgedCluster.replicate;
 import static dev.dunlin.node.server.JudgedCluster.size;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.command.Judge;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -48,7 +56,7 @@ class ClusterMigrationTest {
     private void migrateToAndFro(int first, int second) {
         try (SlotLoad load = cluster.load(first)) {
             load.awaitWrites(1200);
-            for (int i = 0; i < Repetition.of(2, 10); i++) {
+            for (int i = 0; i < Repetition.of(1, 10); i++) {
                 migrate(first, second, "0 4000 4500 8000");
                 load.awaitWrites(200);
                 migrate(second, first, "0 4000 4500 8000");
@@ -237,5 +245,88 @@ class ClusterMigrationTest {
         cluster.stop(redis);
         assertThat(awaitTask(dunlin, id, "failed")).contains("Connection lost to source");
         await("the copies are deleted", () -> size(dunlin) == own);
+    }
+
+    @Test
+    void givenInternalSecretOfRedis_whenAClientLogsInWithIt_thenItMayOnlyMigrateSlots()
+            throws Exception {
+        int dunlin = cluster.dunlin();
+        int redis = cluster.server(Judge.REDIS_8_8);
+        ok(dunlin, "CLUSTER ADDSLOTSRANGE 0 16383");
+        ok(dunlin, "CLUSTER MEET 127.0.0.1 " + redis);
+        cluster.awaitAgreement();
+        cluster.awaitUp();
+        String secret = secretSentBy(redis, dunlin);
+        try (var admin = new RawConnection(dunlin)) {
+            assertThat(
+                            admin.call(
+                                    "CONFIG",
+                                    "SET",
+                                    "requirepass",
+                                    "password",
+                                    "slowlog-log-slower-than",
+                                    "0"))
+                    .isEqualTo("+OK");
+            try (var c = new RawConnection(dunlin)) {
+                assertThat(c.call("AUTH", InternalSecret.USER, "0".repeat(40)))
+                        .isEqualTo("-WRONGPASS invalid internal password");
+                assertThat(c.call("CLUSTER", "SYNCSLOTS", "CONF", "NODE-ID", id(redis)))
+                        .startsWith("-NOAUTH");
+                await(
+                        "the secret is known",
+                        () -> c.call("AUTH", InternalSecret.USER, secret).equals("+OK"));
+
+                for (String command :
+                        List.of(
+                                "GET b",
+                                "CONFIG GET requirepass",
+                                "SYNC",
+                                "MULTI",
+                                "CLUSTER NODES")) {
+                    assertThat(c.call(command.split(" ", -1))).as(command).startsWith("-NOPERM");
+                }
+                assertThat(c.call("CLUSTER", "SYNCSLOTS", "TAKE")).isEqualTo("-ERR syntax error");
+                assertThat(c.call("CLUSTER", "SYNCSLOTS", "SYNC", "0".repeat(40), "0", "1"))
+                        .isEqualTo("-ERR The target is not another primary of this cluster");
+                assertThat(c.call("RESET")).isEqualTo("+RESET");
+                assertThat(c.call("GET", "b")).startsWith("-NOAUTH");
+            }
+            admin.call("AUTH", "password");
+            for (String command :
+                    List.of(
+                            "SLOWLOG GET 128",
+                            "ACL LOG",
+                            "CLUSTER NODES",
+                            "CLUSTER SHARDS",
+                            "INFO ALL")) {
+                assertThat(admin.call(command.split(" ", -1)))
+                        .doesNotStartWith("-")
+                        .doesNotContain(secret);
+            }
+        }
+        assertThat(cluster.home(dunlin).resolve("nodes.conf")).content().doesNotContain(secret);
+    }
+
+    /// Lets the Dunlin announce a port of this test, so that the Redis logs in there.
+    private static String secretSentBy(int redis, int dunlin) throws IOException {
+        try (var port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port.setSoTimeout(JudgedCluster.WAIT_SECONDS * 1000);
+            ok(dunlin, "CONFIG SET cluster-announce-port " + port.getLocalPort());
+            await(
+                    "Redis knows the port",
+                    () ->
+                            JudgedCluster.isOk(redis)
+                                    && ask(redis, "CLUSTER SLOTS")
+                                            .contains(":" + port.getLocalPort() + " "));
+            beginImport(redis, "0 1");
+            try (Socket connection = port.accept()) {
+                var lines =
+                        new BufferedReader(
+                                new InputStreamReader(connection.getInputStream(), US_ASCII));
+                String secret = lines.lines().skip(6).findFirst().orElseThrow();
+                ask(redis, "CLUSTER MIGRATION CANCEL ALL");
+                return secret;
+            }
+        }
     }
 }

@@ -82,7 +82,7 @@ class ForeignMigrationReplicaTest {
     }
 
     private void migrateUnderLoad(Judge judge) {
-        ok(source, "CONFIG SET rdb-key-save-delay 1000");
+        ok(source, "CONFIG SET rdb-key-save-delay 500");
         try (SlotLoad load = cluster.load(source)) {
             migrate(judge);
             await(

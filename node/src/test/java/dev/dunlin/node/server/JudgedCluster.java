@@ -104,7 +104,19 @@ final class JudgedCluster implements AutoCloseable {
             }
         }
         awaitAgreement();
-        await("the primaries serve", () -> isOk(first) && isOk(second));
+        awaitUp();
+    }
+
+    /// A new primary waits for a node timeout before it serves, so the timeout is short until then.
+    void awaitUp() {
+        Map<Integer, String> timeouts = new HashMap<>();
+        for (int port : stops.keySet()) {
+            timeouts.put(
+                    port, ask(port, "CONFIG GET cluster-node-timeout").replaceAll("[^0-9]", ""));
+            ok(port, "CONFIG SET cluster-node-timeout 1000");
+        }
+        await("all nodes are up", () -> stops.keySet().stream().allMatch(JudgedCluster::isOk));
+        timeouts.forEach((port, ms) -> ok(port, "CONFIG SET cluster-node-timeout " + ms));
     }
 
     void awaitAgreement() {
