@@ -255,6 +255,7 @@ class ArchitectureTest {
                     "KeyBatch",
                     "SlotMigrator",
                     "MigrationSource",
+                    "RedisImport",
                     "CheckRdb");
 
     private static boolean isAboutDates(JavaClass subject) {

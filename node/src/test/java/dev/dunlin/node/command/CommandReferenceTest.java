@@ -40,6 +40,7 @@ class CommandReferenceTest {
                     "cluster|info",
                     "cluster|myid",
                     "cluster|nodes",
+                    "cluster|replicate",
                     "cluster|shards",
                     "cluster|slots",
                     "command|getkeys",

@@ -57,7 +57,8 @@ class CommandTableTest {
         for (Command command : new CommandTable(Families.all()).allRows()) {
             missing.remove(command.name());
             JsonNode row = real.get(command.name());
-            if (row != null) {
+            // CLUSTER REPLICATE NO ONE of Valkey has one more argument.
+            if (row != null && !command.name().equals("cluster|replicate")) {
                 softly.assertThat(ours(command)).as(command.name()).isEqualTo(theirs(row));
             }
         }

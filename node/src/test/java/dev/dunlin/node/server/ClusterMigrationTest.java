@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -328,5 +329,51 @@ class ClusterMigrationTest {
                 return secret;
             }
         }
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
+    void givenLosslessShards_whenSlotsMigrate_thenNothingIsLost() throws Exception {
+        int first = cluster.dunlin("appendonly", "yes");
+        int second = cluster.dunlin("appendonly", "yes");
+        cluster.dunlin("appendonly", "yes");
+        cluster.form(first, second);
+        for (int port : List.of(first, second)) {
+            await(
+                    "the mode is accepted",
+                    () -> ask(port, "CLUSTER DURABILITY LOSSLESS").equals("+OK"));
+        }
+        for (int port : List.of(first, second)) {
+            await(
+                    "the shard is lossless",
+                    () ->
+                            ask(port, "CLUSTER DURABILITY STATUS")
+                                    .contains("durability_mode:lossless"));
+        }
+        cluster.fill(first);
+
+        migrate(first, second, "0 4000");
+
+        cluster.assertAllKeysAt(first, second);
+    }
+
+    @Test
+    @Tag(Repetition.TAG)
+    void givenRedisTarget_whenItEndsBeforeItTakesTheSlots_thenTheSourceServesThemAgain()
+            throws Exception {
+        int dunlin = cluster.dunlin("cluster-require-full-coverage", "no");
+        int other = cluster.dunlin("cluster-require-full-coverage", "no");
+        int redis = cluster.server(Judge.REDIS_8_8);
+        cluster.form(dunlin, other);
+        cluster.fill(dunlin);
+        ok(dunlin, "DEBUG HALT-SLOT-MIGRATIONS failover-granted");
+        String id = beginImport(redis, "0 4000");
+        awaitTask(dunlin, id, "stream-eof");
+
+        cluster.stop(redis);
+        ok(dunlin, "DEBUG HALT-SLOT-MIGRATIONS off");
+
+        assertThat(awaitTask(dunlin, id, "failed")).contains("did not take the slots in time");
+        cluster.assertAllKeysAt(dunlin, other);
     }
 }
