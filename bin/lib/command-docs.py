@@ -21,7 +21,9 @@ HEAD = [
 FIELDS = ["summary", "since", "group", "complexity", "module", "doc_flags", "deprecated_since", "replaced_by", "history", "arguments"]
 TEXTS = ["summary", "complexity", "replaced_by", "history"]
 # A node has Valkey's options for these commands, which include those of Redis.
-VALKEY_SYNTAX = {"bgsave", "client|kill", "client|list", "geosearch", "geosearchstore", "hsetex", "shutdown", "zscan"}
+VALKEY_SYNTAX = {
+    "bgsave", "client|kill", "client|list", "cluster|replicate", "cluster|setslot", "geosearch", "geosearchstore", "hsetex", "shutdown", "zscan",
+}
 # The version numbers of Redis and Valkey mean the same up to this one.
 LAST_COMMON_VERSION = (7, 2, 4)
 

@@ -39,7 +39,9 @@ class CommandReferenceTest {
     private static final List<String> OTHER_THAN_REDIS =
             List.of(
                     // Subscriptions do not count for maxmemory here, so they are allowed above it.
-                    "[ps]?subscribe flags");
+                    "[ps]?subscribe flags",
+                    // It also takes NO ONE, as in Valkey.
+                    "cluster\\|replicate arity");
 
     /// The same for Valkey, besides all in which Valkey differs from Redis.
     private static final List<String> OTHER_THAN_VALKEY =
@@ -47,16 +49,14 @@ class CommandReferenceTest {
                     // It has the flags of its sibling subcommands, which are those of Redis.
                     "client\\|capa flags", "script\\|show flags");
 
-    /// Options of Valkey that a node does not have.
-    private static final Set<String> MISSING_OPTIONS =
-            Set.of("cluster|replicate NO", "cluster|replicate ONE", "cluster|setslot TIMEOUT");
-
     /// Commands with the syntax of Valkey, which has more options than Redis.
     private static final Set<String> VALKEY_SYNTAX =
             Set.of(
                     "bgsave",
                     "client|kill",
                     "client|list",
+                    "cluster|replicate",
+                    "cluster|setslot",
                     "geosearch",
                     "geosearchstore",
                     "hsetex",
@@ -148,7 +148,7 @@ class CommandReferenceTest {
             Map<String, Reply> real = entry(theirs.call("COMMAND", "DOCS", name));
             Set<String> missing = options(name, real);
             missing.removeAll(options(name, ours));
-            softly.assertThat(missing).as("missing options").isSubsetOf(MISSING_OPTIONS);
+            softly.assertThat(missing).as("missing options").isEmpty();
             if (judge == (VALKEY_SYNTAX.contains(name) ? Judge.VALKEY_9_1 : Judge.REDIS_8_8)) {
                 // The two projects number their releases differently.
                 for (String field :
