@@ -126,7 +126,7 @@ final class AcceptedDirectives {
         announced.mutable("cluster-announce-client-ipv6", SpecialTypes.only(text(), "", instead), "");
         announced.mutable("cluster-announce-client-port", SpecialTypes.only(integer(0, 65535), 0, instead), 0);
 
-        List<Topic> others = List.of(forks, pinning, ticks, cores, freeing, slices, secrets, order, versions, checks, disk, lists, replication, cluster, missing, slowlog, damage, tests, announced);
+        List<Topic> others = List.of(forks, pinning, ticks, cores, freeing, slices, secrets, order, versions, checks, disk, lists, replication, cluster, arrays, missing, slowlog, damage, tests, announced);
         return Stream.of(others, AccessDirectives.reasons(), NetworkDirectives.reasons(), ProcessDirectives.reasons()).flatMap(List::stream).toList();
     }
     // spotless:on

@@ -47,7 +47,7 @@ class FewFileDescriptorsTest {
             assertThat(first.call("PING")).isEqualTo("+PONG");
             clients.subList(0, CLIENTS / 2).forEach(RawConnection::close);
             assertThat(clients.getLast().reply()).isEqualTo("+PONG");
-            assertThat(node.log().lines().filter(line -> line.contains("accept"))).hasSize(1);
+            assertThat(node.log().lines().filter(line -> line.contains("AcceptPause"))).hasSize(1);
         } finally {
             clients.forEach(RawConnection::close);
         }
