@@ -52,7 +52,7 @@ final class ClusterState {
         ClusterHealth counted = count();
         int reachable = 0;
         for (Node node : core.table.nodes()) {
-            if (node.isVoter()
+            if (node.leadsSlots()
                     && !node.has(NodeFlags.PFAIL | NodeFlags.FAIL)
                     && !(leaseAwaited && ignoresUs(node))) {
                 reachable++;

@@ -267,7 +267,7 @@ final class ClusterTable {
     int voters() {
         int count = 0;
         for (Node node : ordered) {
-            if (node.isVoter()) {
+            if (node.leadsSlots()) {
                 count++;
             }
         }
@@ -306,7 +306,7 @@ final class ClusterTable {
     /// {@return the primary that has replaced `primary` in its shard, or null}
     @Nullable Node newPrimaryOf(Node primary) {
         for (Node node : nodes()) {
-            if (node.isVoter()
+            if (node.leadsSlots()
                     && node.configEpoch > primary.configEpoch
                     && sameShard(node, primary)) {
                 return node;

@@ -45,7 +45,7 @@ final class Epochs {
         if (!myself.isPrimary() || !sender.isPrimary() || configEpoch != myself.configEpoch) {
             return;
         }
-        if (myself.isVoter() && !lease.held()) {
+        if (myself.leadsSlots() && !lease.held()) {
             return;
         }
         boolean mine = sender.id().compareTo(myself.id()) > 0;

@@ -166,7 +166,7 @@ final class FailoverElection {
     /// A vote arrived. It counts when its voter has a vote and gave it in this attempt's epoch or
     /// later.
     void voteReceived(Node voter, long voterEpoch) {
-        if (phase == Phase.REQUESTED && voter.isVoter() && voterEpoch >= epoch) {
+        if (phase == Phase.REQUESTED && voter.leadsSlots() && voterEpoch >= epoch) {
             votes.add(voter.id());
         }
     }
@@ -307,7 +307,7 @@ final class FailoverElection {
     private int turn(Node primary) {
         int before = 0;
         for (Node node : core.table.nodes()) {
-            if (node.isVoter()
+            if (node.leadsSlots()
                     && node.isFailed()
                     && node.workingReplicas() > 0
                     && node.compareTo(primary) < 0) {

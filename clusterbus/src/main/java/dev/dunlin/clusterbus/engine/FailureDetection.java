@@ -135,7 +135,7 @@ final class FailureDetection {
     /// What a node sends on its own link shows that it is alive, but only an answer on ours
     /// confirms our lease.
     private boolean needsAnswerOf(Node node) {
-        return lease.isAwaited() && node.isVoter();
+        return lease.isAwaited() && node.leadsSlots();
     }
 
     private boolean pingIsDue(Node node) {
@@ -155,7 +155,7 @@ final class FailureDetection {
     /// timeout is.
     private long heartbeatIntervalMs() {
         long usualMs = core.config.heartbeatIntervalMs();
-        return core.myself().isVoter() && (core.recovering || !lease.held())
+        return core.myself().leadsSlots() && (core.recovering || !lease.held())
                 ? Math.min(usualMs, ASK_AGAIN_MS)
                 : usualMs;
     }
@@ -168,7 +168,7 @@ final class FailureDetection {
         if (myself.isReplica()) {
             return node == myself.primary;
         }
-        return node.isVoter() || (node.primary == myself && (core.recovering || !lease.held()));
+        return node.leadsSlots() || (node.primary == myself && (core.recovering || !lease.held()));
     }
 
     /// {@return whether its primary seems to be dead, so that the other nodes need its replication
@@ -220,7 +220,7 @@ final class FailureDetection {
     /// {@return whether a replica has told us, since `primary` fell silent, that it has all of its
     /// data except the most recent writes}
     private boolean hasCandidate(Node primary) {
-        if (!primary.isVoter()) {
+        if (!primary.leadsSlots()) {
             return false;
         }
         for (Node replica : primary.replicas) {
@@ -248,7 +248,7 @@ final class FailureDetection {
             if (node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE)) {
                 continue;
             }
-            if (node.isVoter() || (node.primary != null && node.primary.isSuspected())) {
+            if (node.leadsSlots() || (node.primary != null && node.primary.isSuspected())) {
                 heartbeats.announce(node);
             }
         }
@@ -280,7 +280,7 @@ final class FailureDetection {
         int count = 0;
         for (NodeId reporter : node.failureReports.keySet()) {
             Node primary = core.table.find(reporter);
-            if (primary != null && primary.isVoter()) {
+            if (primary != null && primary.leadsSlots()) {
                 count++;
             }
         }
@@ -293,7 +293,7 @@ final class FailureDetection {
         if (!node.isSuspected() || node.isFailed()) {
             return;
         }
-        int opinions = reports(node) + (core.myself().isVoter() ? 1 : 0);
+        int opinions = reports(node) + (core.myself().leadsSlots() ? 1 : 0);
         if (opinions < core.table.quorum()) {
             return;
         }
@@ -307,7 +307,7 @@ final class FailureDetection {
     void declareMyselfFailed() {
         Node myself = core.myself();
         boolean replaceable =
-                myself.isVoter()
+                myself.leadsSlots()
                         && core.table.voters() > core.table.quorum()
                         && myself.replicas.stream()
                                 .anyMatch(replica ->

@@ -61,7 +61,7 @@ final class GossipRules {
 
     private void known(Node sender, Node node, GossipEntry entry) {
         boolean down = entry.flags().has(DOWN);
-        if (sender.isVoter()) {
+        if (sender.leadsSlots()) {
             if (down) {
                 failures.report(node, sender);
             } else {

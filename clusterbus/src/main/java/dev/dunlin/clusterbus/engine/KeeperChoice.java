@@ -119,7 +119,7 @@ final class KeeperChoice {
                         USABLE_WEIGHT
                                 + (zone != 0 && zones.add(zone) ? PLACE_WEIGHT : 0)
                                 + (machines.add(machineOf(node)) ? PLACE_WEIGHT : 0)
-                                + (node.isVoter() ? 1 : 0);
+                                + (node.leadsSlots() ? 1 : 0);
             }
         }
         return score;

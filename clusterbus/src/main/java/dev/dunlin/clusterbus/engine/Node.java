@@ -261,8 +261,8 @@ final class Node implements Comparable<Node> {
         return has(NodeFlags.PFAIL);
     }
 
-    /// {@return whether it has a vote: it is a primary with slots}
-    boolean isVoter() {
+    /// {@return whether it is a primary with slots}
+    boolean leadsSlots() {
         return isPrimary() && slotCount > 0;
     }
 

@@ -91,7 +91,7 @@ final class RecordExchange {
         }
         changesSeen = core.records.changes();
         dueMs = due ? core.nowMs + REPEAT_MS : dueMs;
-        if (due && core.myself().isVoter()) {
+        if (due && core.myself().leadsSlots()) {
             tellOrphans();
         }
         KeptRecord kept = core.records.of(core.myself().shardId);

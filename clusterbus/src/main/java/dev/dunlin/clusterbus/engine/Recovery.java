@@ -112,7 +112,7 @@ final class Recovery {
     }
 
     private boolean hasShardToLead() {
-        return core.myself().isVoter()
+        return core.myself().leadsSlots()
                 || (core.myself().isPrimary() && core.records.mine() != null);
     }
 
@@ -198,7 +198,7 @@ final class Recovery {
 
     private long linkedVoters() {
         return core.table.nodes().stream()
-                .filter(node -> node.isVoter() && (node.isMyself() || node.linked()))
+                .filter(node -> node.leadsSlots() && (node.isMyself() || node.linked()))
                 .count();
     }
 

@@ -38,7 +38,7 @@ final class ReplicaMigration {
     }
 
     private static boolean isOrphan(Node node) {
-        if (!node.isVoter() || node.isFailed() || !node.has(NodeFlags.MIGRATE_TO)) {
+        if (!node.leadsSlots() || node.isFailed() || !node.has(NodeFlags.MIGRATE_TO)) {
             return false;
         }
         for (Node replica : node.replicas) {

@@ -132,7 +132,7 @@ final class Roles {
     /// {@return whether a replica's header was overtaken, on the other link, by the news that it
     /// has replaced `primary`} Its siblings would go back to the old primary.
     private static boolean isFromBeforeElection(Node sender, Node primary, BusHeader header) {
-        return sender.isVoter()
+        return sender.leadsSlots()
                 && ClusterTable.sameShard(primary, sender)
                 && header.configEpoch() < sender.configEpoch
                 && header.currentEpoch() <= sender.configEpoch;

@@ -53,7 +53,7 @@ final class UnfinishedImports {
         boolean all = true;
         for (Node node : core.table.nodes()) {
             boolean matters =
-                    node.isVoter()
+                    node.leadsSlots()
                             || (node.isPrimary()
                                     && !node.has(NodeFlags.FAIL | NodeFlags.HANDSHAKE));
             if (matters && !node.isMyself() && node.answeredSentMs < sinceMs) {

@@ -59,7 +59,7 @@ final class Voting {
                         newerOwner != null);
         var self =
                 new Voter(
-                        core.myself().isVoter(),
+                        core.myself().leadsSlots(),
                         core.table.currentEpoch(),
                         core.table.lastVoteEpoch());
         switch (VoteRules.decide(self, ballot, core.nowMs, core.config.nodeTimeoutMs())) {

@@ -165,7 +165,7 @@ final class WriteLease {
             return;
         }
         node.answeredSentMs = Math.max(node.answeredSentMs, sentMs);
-        if (node.isVoter() && (held || epoch <= epochServed)) {
+        if (node.leadsSlots() && (held || epoch <= epochServed)) {
             node.confirmedSentMs = Math.max(node.confirmedSentMs, sentMs);
         }
     }
@@ -199,7 +199,7 @@ final class WriteLease {
             held = false;
             return WriteLeaseView.NONE;
         }
-        int others = core.table.voters() - (core.myself().isVoter() ? 1 : 0);
+        int others = core.table.voters() - (core.myself().leadsSlots() ? 1 : 0);
         int needed = (others + 1) / 2;
         if (needed == 0) {
             hold();
@@ -258,10 +258,10 @@ final class WriteLease {
                 return;
             }
             // Other servers answer a primary that has been replaced like any other.
-            newEpochDue = reliable && mayBeReplaced && core.myself().isVoter();
+            newEpochDue = reliable && mayBeReplaced && core.myself().leadsSlots();
         }
         for (Node node : core.table.nodes()) {
-            if (node.isVoter()) {
+            if (node.leadsSlots()) {
                 node.confirmedSentMs = Math.max(node.confirmedSentMs, node.answeredSentMs);
             }
         }
@@ -273,7 +273,7 @@ final class WriteLease {
     private int dunlinAnswers() {
         int count = 0;
         for (Node node : core.table.nodes()) {
-            if (node.isVoter()
+            if (node.leadsSlots()
                     && node.shortLease
                     && node.answeredSentMs + core.config.leaseMs() > core.nowMs) {
                 count++;
@@ -302,7 +302,7 @@ final class WriteLease {
         var times = new long[others];
         int count = 0;
         for (Node node : core.table.nodes()) {
-            if (node.isVoter() && !node.isMyself()) {
+            if (node.leadsSlots() && !node.isMyself()) {
                 times[count++] = answered ? node.answeredSentMs : node.confirmedSentMs;
             }
         }
