@@ -83,11 +83,12 @@ public final class ClusterEngine {
         var ownership = new SlotOwnership(core, headers, roles, epochs, lease, strayKeys);
         failures = new FailureDetection(core, links, heartbeats, headers, lease);
         var gossip = new GossipRules(core, failures, membership);
+        var voting = new Voting(core, headers, grants, lease, ownership, lossless.exchange);
         election =
                 new FailoverElection(
-                        core, headers, heartbeats, manualFailover, roles, lossless.terms);
+                        core, headers, heartbeats, manualFailover, roles, lossless.terms, voting);
         replicaMigration = new ReplicaMigration(core, this.state, roles);
-        var voting = new Voting(core, headers, grants, lease, ownership, lossless.exchange);
+
         slotCommands = new SlotCommands(core, epochs, roles, heartbeats);
         adminCommands =
                 new AdminCommands(

@@ -52,7 +52,7 @@ final class ClusterState {
         ClusterHealth counted = count();
         int reachable = 0;
         for (Node node : core.table.nodes()) {
-            if (node.leadsSlots()
+            if (core.voters.contains(node)
                     && !node.has(NodeFlags.PFAIL | NodeFlags.FAIL)
                     && !(leaseAwaited && ignoresUs(node))) {
                 reachable++;
@@ -63,7 +63,7 @@ final class ClusterState {
                 && counted.slotsAssigned() - counted.slotsFail() < Slot.COUNT) {
             reason = Reason.NOT_COVERED;
         }
-        if (reachable < counted.size() / 2 + 1) {
+        if (reachable < core.voters.quorum()) {
             reason = Reason.MINORITY;
             minorityAtMs = core.nowMs;
         }

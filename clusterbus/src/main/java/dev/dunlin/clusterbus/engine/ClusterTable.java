@@ -263,8 +263,8 @@ final class ClusterTable {
         return owner == null ? null : owner.id();
     }
 
-    /// {@return how many nodes have a vote: the primaries with slots, including failed ones}
-    int voters() {
+    /// {@return how many primaries have slots, including failed ones}
+    int primariesWithSlots() {
         int count = 0;
         for (Node node : ordered) {
             if (node.leadsSlots()) {
@@ -272,11 +272,6 @@ final class ClusterTable {
             }
         }
         return count;
-    }
-
-    /// {@return how many votes or reports make a majority}
-    int quorum() {
-        return voters() / 2 + 1;
     }
 
     /// {@return the largest epoch anyone is known to have}

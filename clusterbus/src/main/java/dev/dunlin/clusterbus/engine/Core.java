@@ -13,6 +13,7 @@ import java.util.random.RandomGenerator;
 final class Core {
     final ClusterTable table;
     final Outbox outbox = new Outbox();
+    final Voters voters = new Voters(this);
     final RecordStore records;
     final RandomGenerator random;
     final long startedMs;

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///     timeout; all nodes of a cluster must agree on it
 /// @param fastFailover whether a dead process may count as failed before a node timeout has passed;
 ///     see [FailureDetection]
+/// @param voterSet `cluster-voters`
 /// @param replicaValidityFactor 0 lets a replica with data of any age fail over
 /// @param replicaPingPeriodSeconds `repl-ping-replica-period`
 /// @param migrationBarrier how many replicas a primary must keep when one moves to a primary that
@@ -31,6 +32,7 @@ public record EngineConfig(
         long nodeTimeoutMs,
         long leaseMs,
         boolean fastFailover,
+        VoterSet voterSet,
         int replicaValidityFactor,
         int replicaPingPeriodSeconds,
         int migrationBarrier,
@@ -76,6 +78,7 @@ public record EngineConfig(
                 15_000,
                 0,
                 true,
+                VoterSet.PRIMARIES,
                 10,
                 10,
                 1,
@@ -138,6 +141,7 @@ public record EngineConfig(
                 newNodeTimeoutMs,
                 0,
                 fastFailover,
+                voterSet,
                 replicaValidityFactor,
                 replicaPingPeriodSeconds,
                 migrationBarrier,
@@ -159,6 +163,7 @@ public record EngineConfig(
                 nodeTimeoutMs,
                 leaseMs,
                 fastFailover,
+                voterSet,
                 replicaValidityFactor,
                 replicaPingPeriodSeconds,
                 migrationBarrier,

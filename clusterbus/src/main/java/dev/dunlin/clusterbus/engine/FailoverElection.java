@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.engine;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardRecord;
+import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
 import dev.dunlin.clusterbus.wire.MessageFlags;
@@ -69,6 +70,7 @@ final class FailoverElection {
     private final ManualFailover manualFailover;
     private final Roles roles;
     private final Terms terms;
+    private final Voting voting;
     private final CatchUp catchUp = new CatchUp();
 
     private Phase phase = Phase.IDLE;
@@ -104,6 +106,10 @@ final class FailoverElection {
     private long betterAskedMs;
 
     private long epoch;
+
+    /// The header of our last request, until we have voted for it ourselves.
+    private @Nullable BusHeader ownRequest;
+
     private final TreeSet<NodeId> votes = new TreeSet<>();
 
     FailoverElection(
@@ -112,13 +118,15 @@ final class FailoverElection {
             Heartbeats heartbeats,
             ManualFailover manualFailover,
             Roles roles,
-            Terms terms) {
+            Terms terms,
+            Voting voting) {
         this.core = core;
         this.headers = headers;
         this.heartbeats = heartbeats;
         this.manualFailover = manualFailover;
         this.roles = roles;
         this.terms = terms;
+        this.voting = voting;
         this.followed = core.myself().primary;
     }
 
@@ -166,9 +174,21 @@ final class FailoverElection {
     /// A vote arrived. It counts when its voter has a vote and gave it in this attempt's epoch or
     /// later.
     void voteReceived(Node voter, long voterEpoch) {
-        if (phase == Phase.REQUESTED && voter.leadsSlots() && voterEpoch >= epoch) {
+        if (phase == Phase.REQUESTED && core.voters.contains(voter) && voterEpoch >= epoch) {
             votes.add(voter.id());
         }
+    }
+
+    /// {@return whether we are a better candidate than this sibling, so that it does not get our vote} Two siblings that voted for each
+    /// other would both lack their own vote.
+    boolean outranks(Node candidate, BusHeader request) {
+        Node myself = core.myself();
+        Node primary = myself.primary;
+        return primary != null
+                && candidate.primary == primary
+                && !request.messageFlags().isForceAck()
+                && mayFailOver(primary, false)
+                && isAhead(core.position(), myself.id(), candidate.position(), candidate.id());
     }
 
     /// Another node asks for votes.
@@ -407,10 +427,8 @@ final class FailoverElection {
             // it had a reason, and two candidates would keep a healthy primary failed for ever.
             core.outbox.broadcast(core.table, new Fail(header, primary.id()));
         }
-        core.outbox.broadcast(
-                core.table,
-                new FailoverAuthRequest(
-                        manual ? header.withMessageFlags(MessageFlags.FORCE_ACK) : header));
+        ownRequest = manual ? header.withMessageFlags(MessageFlags.FORCE_ACK) : header;
+        core.outbox.broadcast(core.table, new FailoverAuthRequest(ownRequest));
         core.info(
                 "failover votes requested primary="
                         + primary.id()
@@ -426,10 +444,11 @@ final class FailoverElection {
             // the time. Waiting starts here, so that a slow disk does not use up the voters' time.
             requestedMs = core.nowMs;
         }
+        addOwnVote();
         // Check the time first: votes that waited in a socket while we were frozen no longer count.
         // Votes that are late because of slow disks do, because their voters are still bound by
         // them.
-        if (isInTime() && votes.size() >= core.table.quorum()) {
+        if (isInTime() && votes.size() >= core.voters.quorum()) {
             core.info("failover won epoch=" + epoch + " votes=" + votes.size());
             if (core.records.mine() == null) {
                 promote(null);
@@ -444,6 +463,18 @@ final class FailoverElection {
             }
         } else if (core.nowMs - requestedMs > voteTimeoutMs) {
             expire(requestedMs);
+        }
+    }
+
+    /// Our own vote comes last, when it decides. Until then a better sibling can still get it.
+    private void addOwnVote() {
+        if (ownRequest != null
+                && core.voters.contains(core.myself())
+                && votes.size() + 1 == core.voters.quorum()
+                && isInTime()
+                && voting.voteForMyself(ownRequest)) {
+            ownRequest = null;
+            votes.add(core.myself().id());
         }
     }
 

@@ -135,7 +135,7 @@ final class FailureDetection {
     /// What a node sends on its own link shows that it is alive, but only an answer on ours
     /// confirms our lease.
     private boolean needsAnswerOf(Node node) {
-        return lease.isAwaited() && node.leadsSlots();
+        return lease.isAwaited() && core.voters.contains(node);
     }
 
     private boolean pingIsDue(Node node) {
@@ -168,7 +168,8 @@ final class FailureDetection {
         if (myself.isReplica()) {
             return node == myself.primary;
         }
-        return node.leadsSlots() || (node.primary == myself && (core.recovering || !lease.held()));
+        return core.voters.contains(node)
+                || (node.primary == myself && (core.recovering || !lease.held()));
     }
 
     /// {@return whether its primary seems to be dead, so that the other nodes need its replication
@@ -248,7 +249,8 @@ final class FailureDetection {
             if (node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE)) {
                 continue;
             }
-            if (node.leadsSlots() || (node.primary != null && node.primary.isSuspected())) {
+            if (core.voters.contains(node)
+                    || (node.primary != null && node.primary.isSuspected())) {
                 heartbeats.announce(node);
             }
         }
@@ -279,22 +281,22 @@ final class FailureDetection {
         }
         int count = 0;
         for (NodeId reporter : node.failureReports.keySet()) {
-            Node primary = core.table.find(reporter);
-            if (primary != null && primary.leadsSlots()) {
+            Node voter = core.table.find(reporter);
+            if (voter != null && core.voters.contains(voter)) {
                 count++;
             }
         }
         return count;
     }
 
-    /// PFAIL becomes FAIL when a majority of the primaries with slots agrees; this node counts if
+    /// PFAIL becomes FAIL when a majority of the [Voters] agrees; this node counts if
     /// it is one of them.
     private void decideFailure(Node node) {
         if (!node.isSuspected() || node.isFailed()) {
             return;
         }
-        int opinions = reports(node) + (core.myself().leadsSlots() ? 1 : 0);
-        if (opinions < core.table.quorum()) {
+        int opinions = reports(node) + (core.voters.contains(core.myself()) ? 1 : 0);
+        if (opinions < core.voters.quorum()) {
             return;
         }
         core.info("node failed node=" + node.id() + " opinions=" + opinions);
@@ -308,7 +310,7 @@ final class FailureDetection {
         Node myself = core.myself();
         boolean replaceable =
                 myself.leadsSlots()
-                        && core.table.voters() > core.table.quorum()
+                        && core.voters.count() > core.voters.quorum()
                         && myself.replicas.stream()
                                 .anyMatch(replica ->
                                         !replica.has(

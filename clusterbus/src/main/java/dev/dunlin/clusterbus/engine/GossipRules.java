@@ -61,7 +61,7 @@ final class GossipRules {
 
     private void known(Node sender, Node node, GossipEntry entry) {
         boolean down = entry.flags().has(DOWN);
-        if (sender.leadsSlots()) {
+        if (core.voters.contains(sender)) {
             if (down) {
                 failures.report(node, sender);
             } else {

@@ -36,6 +36,7 @@ final class HeaderComposer {
                         | MessageFlags.SHORT_LEASE
                         | MessageFlags.KEEPER
                         | (core.records.isMember() ? MessageFlags.IN_SYNC : 0)
+                        | (core.voters.set() == VoterSet.ALL ? MessageFlags.ALL_VOTE : 0)
                         | (paused ? MessageFlags.PAUSED : 0)
                         | (core.recovering ? MessageFlags.RECOVERING : 0);
         return new BusHeader(

@@ -134,7 +134,7 @@ final class Heartbeats {
     /// Pings every other node that has a vote, even if an earlier ping is still unanswered.
     void pingVoters() {
         for (Node node : core.table.nodes()) {
-            if (node.leadsSlots() && !node.isMyself()) {
+            if (core.voters.contains(node) && !node.isMyself()) {
                 ping(node);
             }
         }

@@ -140,7 +140,9 @@ final class Inbox {
             case PublishShard publish -> deliver(sender, new Effect.Deliver(true, publish.body()));
             case FailoverAuthRequest _ -> {
                 if (sender != null) {
-                    voting.requested(sender, header);
+                    if (!election.outranks(sender, header)) {
+                        voting.requested(sender, header);
+                    }
                     election.requestSeen(sender);
                 }
             }
@@ -204,6 +206,7 @@ final class Inbox {
         sender.shortLease = header.messageFlags().has(MessageFlags.SHORT_LEASE);
         sender.isKeeperCapable = header.messageFlags().has(MessageFlags.KEEPER);
         sender.isInSync = header.messageFlags().has(MessageFlags.IN_SYNC);
+        voterSet(sender, header);
         if (header.messageFlags().hasExtData()) {
             sender.set(NodeFlags.EXTENSIONS_SUPPORTED);
         }
@@ -227,6 +230,14 @@ final class Inbox {
         if (sender.paused) {
             manualFailover.pausedHeader(sender, header.offset());
         }
+    }
+
+    private void voterSet(Node sender, BusHeader header) {
+        VoterSet named =
+                header.messageFlags().has(MessageFlags.ALL_VOTE)
+                        ? VoterSet.ALL
+                        : VoterSet.PRIMARIES;
+        sender.voterSet = header.isPrimary() ? named : null;
     }
 
     private void recovering(Node sender, boolean recovering) {

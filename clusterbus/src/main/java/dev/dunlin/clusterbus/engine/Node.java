@@ -142,6 +142,9 @@ final class Node implements Comparable<Node> {
     /// Whether its last message said that it has the short lease; see [EngineConfig#leaseMsOf].
     boolean shortLease;
 
+    /// The voters that its last message as a primary named; null if there was none.
+    @Nullable VoterSet voterSet;
+
     /// Whether its last message said that it can be a keeper.
     boolean isKeeperCapable;
 

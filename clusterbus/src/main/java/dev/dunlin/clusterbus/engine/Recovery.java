@@ -173,7 +173,7 @@ final class Recovery {
     /// answers. The replicas are notified last: a voter that gets the vote request first is still
     /// bound by the lease that it has confirmed.
     private void stepDown(@Nullable Node newest, boolean nominate) {
-        if (core.nowMs < declareMs || (!declared && linkedVoters() < core.table.quorum())) {
+        if (core.nowMs < declareMs || (!declared && linkedVoters() < core.voters.quorum())) {
             return;
         }
         if (!declared || isLogDue()) {
@@ -198,7 +198,7 @@ final class Recovery {
 
     private long linkedVoters() {
         return core.table.nodes().stream()
-                .filter(node -> node.leadsSlots() && (node.isMyself() || node.linked()))
+                .filter(node -> core.voters.contains(node) && (node.isMyself() || node.linked()))
                 .count();
     }
 

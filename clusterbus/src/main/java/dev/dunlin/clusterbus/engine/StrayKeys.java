@@ -80,7 +80,7 @@ final class StrayKeys {
         if (!myself.isPrimary()) {
             return;
         }
-        boolean newCluster = core.table.voters() == (myself.leadsSlots() ? 1 : 0);
+        boolean newCluster = core.table.primariesWithSlots() == (myself.leadsSlots() ? 1 : 0);
         var stale = SlotSet.builder();
         for (int slot = slots.next(0); slot >= 0; slot = slots.next(slot + 1)) {
             Node owner = core.table.owner(slot);

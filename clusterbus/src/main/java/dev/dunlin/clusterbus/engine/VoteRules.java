@@ -4,7 +4,7 @@ package dev.dunlin.clusterbus.engine;
 import dev.dunlin.clusterbus.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a primary votes for a replica (cluster spec, "Replica election and promotion").
+/// Decides whether a node votes for a replica (cluster spec, "Replica election and promotion").
 /// Pure: facts in, answer out.
 final class VoteRules {
     private VoteRules() {}
@@ -31,7 +31,7 @@ final class VoteRules {
     /// The node that is asked for its vote.
     ///
     /// @param currentEpoch already raised to that of the request
-    record Voter(boolean ownsSlots, long currentEpoch, long lastVoteEpoch) {}
+    record Voter(boolean hasVote, long currentEpoch, long lastVoteEpoch) {}
 
     /// The primary to be replaced, as the voter knows it.
     ///
@@ -55,8 +55,8 @@ final class VoteRules {
             boolean staleClaim) {}
 
     static Vote decide(Voter self, Ballot ballot, long nowMs, long nodeTimeoutMs) {
-        // Only primaries with slots count towards the quorum, so only they may vote.
-        if (!self.ownsSlots()) {
+        // Only the nodes that count towards the quorum may vote.
+        if (!self.hasVote()) {
             return new Vote.Denied(Denial.NOT_A_VOTER);
         }
         // A candidate with an old epoch could win one that another candidate has won already.

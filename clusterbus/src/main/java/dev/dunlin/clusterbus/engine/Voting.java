@@ -9,6 +9,7 @@ import dev.dunlin.clusterbus.engine.VoteRules.Voter;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.FailoverAuthAck;
+import dev.dunlin.clusterbus.wire.MessageFlags;
 import org.jspecify.annotations.Nullable;
 
 /// Answers vote requests: gathers the facts for [VoteRules], and saves a granted vote before it is
@@ -36,14 +37,31 @@ final class Voting {
         this.exchange = exchange;
     }
 
+    /// Sends our vote, if the candidate gets it.
     void requested(Node candidate, BusHeader header) {
+        if (vote(candidate, header)) {
+            core.outbox.send(candidate.outbound, new FailoverAuthAck(headers.header()));
+        }
+    }
+
+    /// Applies the same rules to our own request.
+    ///
+    /// {@return whether we have voted for ourselves}
+    boolean voteForMyself(BusHeader request) {
+        return vote(core.myself(), request);
+    }
+
+    private boolean vote(Node candidate, BusHeader header) {
         Node primary = candidate.isReplica() ? candidate.primary : null;
-        if (primary != null && core.records.losslessOf(primary) != null && !candidate.isInSync) {
+        if (primary != null
+                && core.records.losslessOf(primary) != null
+                && !candidate.isMyself()
+                && !candidate.isInSync) {
             // It may not know that its shard is lossless, or we may have missed that the mode was
             // switched off.
             core.debug("failover vote denied candidate=" + candidate.id() + " reason=NOT_IN_SYNC");
             exchange.tell(candidate, primary.shardId);
-            return;
+            return false;
         }
         boolean forced = header.messageFlags().isForceAck();
         Node newerOwner = ownership.newerOwner(header.slots(), null, header.configEpoch());
@@ -59,13 +77,14 @@ final class Voting {
                         newerOwner != null);
         var self =
                 new Voter(
-                        core.myself().leadsSlots(),
+                        hasVote(primary, header),
                         core.table.currentEpoch(),
                         core.table.lastVoteEpoch());
         switch (VoteRules.decide(self, ballot, core.nowMs, core.config.nodeTimeoutMs())) {
             case Vote.Granted(long epoch) -> {
                 if (primary != null) {
                     grant(candidate, primary, epoch, forced);
+                    return true;
                 }
             }
             case Vote.Denied(Denial reason) -> {
@@ -78,11 +97,20 @@ final class Voting {
                                 + reason);
                 // The candidate would be refused for ever unless it is sent the update that it has
                 // missed.
-                if (reason == Denial.STALE_CLAIM && newerOwner != null) {
+                if (reason == Denial.STALE_CLAIM && newerOwner != null && !candidate.isMyself()) {
                     ownership.sendUpdate(candidate, newerOwner);
                 }
             }
         }
+        return false;
+    }
+
+    /// A candidate that has restarted may not have heard which voters its primary counts on.
+    private boolean hasVote(@Nullable Node primary, BusHeader request) {
+        return core.myself().leadsSlots()
+                || (request.messageFlags().has(MessageFlags.ALL_VOTE)
+                        && primary != null
+                        && primary.voterSet != VoterSet.PRIMARIES);
     }
 
     /// Settles our vote for a replacement of `sender` once `sender` itself says that it follows the
@@ -134,7 +162,6 @@ final class Voting {
                         : core.config.electionTimeoutMs();
         primary.voteMayWinUntilMs = core.nowMs + mayWinMs;
         core.outbox.saveAndSync();
-        core.outbox.send(candidate.outbound, new FailoverAuthAck(headers.header()));
         core.info("failover vote granted candidate=" + candidate.id() + " epoch=" + epoch);
         if (primary.isMyself()) {
             lease.restart();

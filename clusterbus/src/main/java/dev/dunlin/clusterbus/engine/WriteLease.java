@@ -9,7 +9,7 @@ import java.util.List;
 ///
 /// A Redis primary that has lost the majority keeps serving for about a node timeout, until it
 /// notices, and one that wakes up from a freeze serves at once. Writes that it acknowledges then
-/// are lost. Here a primary serves only while a majority of the primaries with slots, itself
+/// are lost. Here a primary serves only while a majority of the [Voters], itself
 /// included, has answered its pings, each answer counting for [EngineConfig#leaseMs] from the
 /// moment its ping was **sent**. [LeaseGrants] is what the other nodes promise with such an answer,
 /// so a failover that Dunlin nodes voted for cannot finish before the lease of the old primary has
@@ -25,7 +25,7 @@ import java.util.List;
 /// won an election without announcing it. In that case we take a newer epoch, because otherwise its
 /// old data would replace ours when it returns. After a restart every epoch counts as unexplained.
 ///
-/// A primary has an unlimited lease when no other primary has slots, as in a cluster that is just
+/// A primary has an unlimited lease when there is no other voter, as in a cluster that is just
 /// being set up. Two primaries need each other, as in Redis, where the loss of either makes the
 /// cluster fail. A primary without a replica cannot be replaced, so its lease lasts until that
 /// happens ([EngineConfig#aloneMs]): a peer that is away for less than a node timeout does not stop
@@ -165,7 +165,7 @@ final class WriteLease {
             return;
         }
         node.answeredSentMs = Math.max(node.answeredSentMs, sentMs);
-        if (node.leadsSlots() && (held || epoch <= epochServed)) {
+        if (core.voters.contains(node) && (held || epoch <= epochServed)) {
             node.confirmedSentMs = Math.max(node.confirmedSentMs, sentMs);
         }
     }
@@ -199,7 +199,7 @@ final class WriteLease {
             held = false;
             return WriteLeaseView.NONE;
         }
-        int others = core.table.voters() - (core.myself().leadsSlots() ? 1 : 0);
+        int others = core.voters.count() - (core.voters.contains(core.myself()) ? 1 : 0);
         int needed = (others + 1) / 2;
         if (needed == 0) {
             hold();
@@ -261,7 +261,7 @@ final class WriteLease {
             newEpochDue = reliable && mayBeReplaced && core.myself().leadsSlots();
         }
         for (Node node : core.table.nodes()) {
-            if (node.leadsSlots()) {
+            if (core.voters.contains(node)) {
                 node.confirmedSentMs = Math.max(node.confirmedSentMs, node.answeredSentMs);
             }
         }
@@ -273,7 +273,7 @@ final class WriteLease {
     private int dunlinAnswers() {
         int count = 0;
         for (Node node : core.table.nodes()) {
-            if (node.leadsSlots()
+            if (core.voters.contains(node)
                     && node.shortLease
                     && node.answeredSentMs + core.config.leaseMs() > core.nowMs) {
                 count++;
@@ -302,7 +302,7 @@ final class WriteLease {
         var times = new long[others];
         int count = 0;
         for (Node node : core.table.nodes()) {
-            if (node.leadsSlots() && !node.isMyself()) {
+            if (core.voters.contains(node) && !node.isMyself()) {
                 times[count++] = answered ? node.answeredSentMs : node.confirmedSentMs;
             }
         }

@@ -13,6 +13,9 @@ public record MessageFlags(int bits) {
     /// The sender understands extensions, and may have attached some.
     public static final int EXT_DATA = 1 << 2;
 
+    /// The sender counts all nodes as voters, not only the primaries with slots. Only Dunlin sets this bit.
+    public static final int ALL_VOTE = 1 << 3;
+
     /// The sender is in the in-sync set of a lossless shard, as far as it knows. Only Dunlin sets this bit.
     public static final int IN_SYNC = 1 << 4;
 
@@ -30,7 +33,15 @@ public record MessageFlags(int bits) {
 
     /// Keeps only the bits that are defined here.
     public MessageFlags {
-        bits &= PAUSED | FORCE_ACK | EXT_DATA | IN_SYNC | KEEPER | RECOVERING | SHORT_LEASE;
+        bits &=
+                PAUSED
+                        | FORCE_ACK
+                        | EXT_DATA
+                        | ALL_VOTE
+                        | IN_SYNC
+                        | KEEPER
+                        | RECOVERING
+                        | SHORT_LEASE;
     }
 
     public boolean has(int mask) {

@@ -130,6 +130,7 @@ final class EngineHarness {
                 NODE_TIMEOUT_MS,
                 0,
                 fastFailover,
+                VoterSet.PRIMARIES,
                 replicaValidityFactor,
                 10,
                 1,

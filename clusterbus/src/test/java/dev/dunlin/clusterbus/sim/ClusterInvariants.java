@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.sim;
 import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.Event;
 import dev.dunlin.clusterbus.engine.LinkId;
+import dev.dunlin.clusterbus.engine.VoterSet;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
@@ -187,10 +188,14 @@ final class ClusterInvariants {
         }
         boolean replaceable = false;
         var answersMs = new ArrayList<Long>();
-        for (NodeView other : view.nodes().values()) {
+        List<NodeView> members =
+                view.nodes().values().stream()
+                        .filter(other -> !other.flags().isHandshake())
+                        .toList();
+        boolean allVote = node.config.voterSet() == VoterSet.ALL;
+        for (NodeView other : members) {
             replaceable |= view.myself().equals(other.primary());
-            if (other.isPrimary()
-                    && !other.slots().isEmpty()
+            if ((allVote || (other.isPrimary() && !other.slots().isEmpty()))
                     && !other.id().equals(view.myself())) {
                 answersMs.add(promisedMs.getOrDefault(new Promise(other.id(), view.myself()), 0L));
             }

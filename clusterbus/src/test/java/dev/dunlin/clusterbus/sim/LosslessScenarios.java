@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.sim;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.EngineConfig;
+import dev.dunlin.clusterbus.engine.VoterSet;
 import dev.dunlin.clusterbus.model.InSyncView;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.ShardRecord;
@@ -59,14 +60,25 @@ final class LosslessScenarios {
     /// {@return the trace hash}
     static long mixed(long seed) {
         var random = new SplittableRandom(seed * 31 + 17);
-        int shards = 3 + random.nextInt(2);
+        return run(seed, random, 3 + random.nextInt(2), VoterSet.PRIMARIES);
+    }
+
+    /// The same faults in one shard whose nodes all vote.
+    ///
+    /// {@return the trace hash}
+    static long oneShard(long seed) {
+        return run(seed, new SplittableRandom(seed * 31 + 23), 1, VoterSet.ALL);
+    }
+
+    private static long run(long seed, SplittableRandom random, int shards, VoterSet voters) {
         boolean syncsAlways = random.nextInt(4) != 0;
         int copiesMin = random.nextInt(5) == 0 ? 2 : 1;
         EngineConfig config =
-                SimCluster.config(random.nextInt(5) == 0 ? 0 : 10)
+                SimCluster.config(random.nextInt(5) == 0 ? 0 : 10, voters)
                         .withNodeTimeoutMs(
                                 random.nextBoolean() ? 1000 : 500 + random.nextInt(2000));
-        var cluster = start(seed, shards, 1 + random.nextInt(2), config, syncsAlways, copiesMin);
+        int replicas = (shards == 1 ? 2 : 1) + random.nextInt(2);
+        var cluster = start(seed, shards, replicas, config, syncsAlways, copiesMin);
         if (random.nextInt(3) == 0) {
             cluster.breakConnections(random.nextInt(2_000));
         }
@@ -323,6 +335,9 @@ final class LosslessScenarios {
     }
 
     private void removeRetired() {
+        if (cluster.nodes().stream().filter(node -> !node.retired).count() < ShardRecord.KEEPERS) {
+            addReplica();
+        }
         for (SimNode node : cluster.nodes()) {
             if (node.retired) {
                 release(node);

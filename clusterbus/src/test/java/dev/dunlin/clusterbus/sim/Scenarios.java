@@ -5,6 +5,7 @@ import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.ClusterCommand.FailoverMode;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.EngineConfig;
+import dev.dunlin.clusterbus.engine.VoterSet;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotRange;
@@ -113,8 +114,28 @@ final class Scenarios {
         var random = new SplittableRandom(seed * 31 + 7);
         int shards = 3 + random.nextInt(3);
         int replicas = 1 + random.nextInt(2);
+        return run(seed, random, shards, replicas, VoterSet.PRIMARIES, operators);
+    }
+
+    /// The faults of [#mixed] where all nodes vote: mostly one shard with three nodes, sometimes more replicas or shards.
+    ///
+    /// {@return the trace hash}
+    static long allVote(long seed) {
+        var random = new SplittableRandom(seed * 31 + 19);
+        int shards = random.nextInt(5) == 0 ? 2 + random.nextInt(2) : 1;
+        int replicas = random.nextInt(4) == 0 ? 3 + random.nextInt(2) : 2;
+        return run(seed, random, shards, replicas, VoterSet.ALL, false);
+    }
+
+    private static long run(
+            long seed,
+            SplittableRandom random,
+            int shards,
+            int replicas,
+            VoterSet voters,
+            boolean operators) {
         EngineConfig config =
-                SimCluster.config(random.nextInt(5) == 0 ? 0 : 10)
+                SimCluster.config(random.nextInt(5) == 0 ? 0 : 10, voters)
                         .withNodeTimeoutMs(
                                 random.nextBoolean() ? 1000 : 500 + random.nextInt(3000));
         var cluster = SimCluster.start(seed, shards, replicas, config);

@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.sim;
 import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.LinkId;
+import dev.dunlin.clusterbus.engine.VoterSet;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.clusterbus.model.KeptRecord;
@@ -75,6 +76,11 @@ public final class SimCluster {
 
     /// {@return the same with another `cluster-replica-validity-factor`}
     static EngineConfig config(int replicaValidityFactor) {
+        return config(replicaValidityFactor, VoterSet.PRIMARIES);
+    }
+
+    /// {@return the same with another `cluster-voters`}
+    static EngineConfig config(int replicaValidityFactor, VoterSet voters) {
         var base = EngineConfig.defaults(NodeAddress.of("", PORT, BUS_PORT));
         return new EngineConfig(
                 base.announced(),
@@ -83,6 +89,7 @@ public final class SimCluster {
                 1000,
                 0,
                 true,
+                voters,
                 replicaValidityFactor,
                 10,
                 1,

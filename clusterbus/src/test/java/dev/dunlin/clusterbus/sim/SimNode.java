@@ -565,7 +565,11 @@ public final class SimNode {
 
     /// An operator tells the node its zone and its machine.
     void locate(Location location) {
-        config = config.at(config.announced(), location);
+        configure(config.at(config.announced(), location));
+    }
+
+    void configure(EngineConfig changed) {
+        config = changed;
         if (running()) {
             deliverLater(new Event.ConfigChanged(config, nowMs()));
         }

@@ -3,6 +3,7 @@ package dev.dunlin.node.cluster;
 
 import dev.dunlin.clusterbus.BusConfig;
 import dev.dunlin.clusterbus.engine.EngineConfig;
+import dev.dunlin.clusterbus.engine.VoterSet;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.node.config.Directives;
@@ -96,6 +97,9 @@ public final class BusSettings {
                 settings.get(Directives.CLUSTER_NODE_TIMEOUT),
                 0,
                 settings.get(Directives.CLUSTER_FAST_FAILOVER),
+                settings.get(Directives.CLUSTER_VOTERS).equals("all")
+                        ? VoterSet.ALL
+                        : VoterSet.PRIMARIES,
                 settings.get(Directives.CLUSTER_REPLICA_VALIDITY_FACTOR),
                 settings.get(Directives.REPL_PING_REPLICA_PERIOD),
                 settings.get(Directives.CLUSTER_MIGRATION_BARRIER),

@@ -281,6 +281,8 @@ public final class Directives {
             "serve shard channels while the cluster is down");
     public static final Setting<Boolean> CLUSTER_FAST_FAILOVER = CLUSTER.mutable("cluster-fast-failover", yesNo(), true,
             "a primary whose process is gone counts as failed after a third of a node timeout, if a replica in sync can take over. Not in Redis");
+    public static final Setting<String> CLUSTER_VOTERS = CLUSTER.mutable("cluster-voters", oneOf("primaries", "all"), "primaries",
+            "which nodes confirm a primary's lease and elect its replacement. With `all`, replicas vote too, so that one shard with three nodes fails over. Not in Redis");
     public static final Setting<Boolean> CLUSTER_REPLICA_NO_FAILOVER = CLUSTER.mutable("cluster-replica-no-failover", yesNo(), false,
             "this replica never takes over by itself", "cluster-slave-no-failover");
     public static final Setting<Integer> CLUSTER_REPLICA_VALIDITY_FACTOR = CLUSTER.mutable("cluster-replica-validity-factor", integer(0, MAX), 10,

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.engine;
+
+/// The nodes whose majority this node needs: for its lease, for its election, and to declare a node failed. Failed nodes count too.
+///
+/// A lease and an election exclude each other only if both majorities are taken from the same nodes. So a primary announces its
+/// [VoterSet] in every header, and its replicas use that instead of their own setting.
+final class Voters {
+    private final Core core;
+
+    Voters(Core core) {
+        this.core = core;
+    }
+
+    VoterSet set() {
+        Node primary = core.myself().primary;
+        if (primary != null && primary.voterSet != null) {
+            return primary.voterSet;
+        }
+        return core.config.voterSet();
+    }
+
+    boolean contains(Node node) {
+        return node.leadsSlots() || (!node.inHandshake() && set() == VoterSet.ALL);
+    }
+
+    int count() {
+        int count = 0;
+        for (Node node : core.table.nodes()) {
+            if (contains(node)) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    /// {@return how many votes or reports make a majority}
+    int quorum() {
+        return count() / 2 + 1;
+    }
+}
