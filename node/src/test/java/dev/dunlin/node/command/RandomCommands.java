@@ -3,7 +3,6 @@ package dev.dunlin.node.command;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -99,7 +98,7 @@ public final class RandomCommands {
             case "LSET" -> command.size() > 2 && command.get(2).length() > 9;
             // Redis logs one of two relative times as an absolute one, and its own replicas refuse
             // the mix.
-            case "MSETEX" -> Collections.frequency(command, "EX") > 1;
+            case "MSETEX" -> command.stream().filter("EX"::equalsIgnoreCase).count() > 1;
             // Valkey takes these numbers, and then overflows.
             case "XGROUP", "HPEXPIREAT", "HSETEX", "HGETEX" ->
                     command.contains("" + Long.MAX_VALUE);
