@@ -125,7 +125,7 @@ final class Flags {
             names = "--ensure-shards",
             paramLabel = "N",
             description = {
-                "Create a cluster of N shards, at least 3, and keep it at that size.",
+                "Create a cluster of N shards, 1 or at least 3, and keep it at that size.",
                 "--seeds must then list every node, shard by shard. Unlisted nodes are drained and removed from the cluster."
             })
     @Nullable Integer shards;

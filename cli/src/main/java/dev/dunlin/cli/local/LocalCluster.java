@@ -4,6 +4,7 @@ package dev.dunlin.cli.local;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.ForeignProgram;
+import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.secrets.NodeLogin;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -76,9 +78,9 @@ public final class LocalCluster {
             long nodeTimeoutMs,
             boolean inProcess) {
         int nodes = Math.clamp((long) shards * (replicas + 1L), -1, NODES_MAX + 1);
-        if (shards < 3 || replicas < 0 || nodes > NODES_MAX) {
+        if (!PlacementPlanner.isValidShardCount(shards) || replicas < 0 || nodes > NODES_MAX) {
             throw usage(
-                    "a cluster needs at least 3 shards, 0 or more replicas each, and at most "
+                    "a cluster needs one shard or at least 3 shards, 0 or more replicas each, and at most "
                             + NODES_MAX
                             + " nodes here");
         }
@@ -122,7 +124,7 @@ public final class LocalCluster {
                 false,
                 null,
                 null,
-                Map.of(),
+                shards == 1 ? OneShardDirectives.initial(portBase, nodes) : Map.of(),
                 processes);
     }
 
@@ -208,7 +210,7 @@ public final class LocalCluster {
                 for (int port = process.port(); port < process.port() + process.ports(); port++) {
                     wanted.add(port);
                     if (process.kind() == ManagedProcess.Kind.NODE) {
-                        wanted.add(port + Ports.BUS_OFFSET);
+                        wanted.addAll(furtherPorts(state, port));
                     }
                 }
             }
@@ -217,6 +219,13 @@ public final class LocalCluster {
         if (!taken.isEmpty()) {
             throw portsTaken(state, taken);
         }
+    }
+
+    /// {@return the ports that the node at `port` listens on besides that one}
+    private static List<Integer> furtherPorts(ClusterState state, int port) {
+        var ports = new ArrayList<>(List.of(port + Ports.BUS_OFFSET));
+        ports.addAll(OneShardDirectives.ports(state, port).values());
+        return ports;
     }
 
     private CliException portsTaken(ClusterState state, List<Integer> taken) {
@@ -255,7 +264,10 @@ public final class LocalCluster {
                 new ArrayList<>(
                         launcher.command(
                                 process.port(), process.ports(), data, state.nodeTimeoutMs()));
-        state.directives().forEach((name, value) -> command.addAll(List.of("--" + name, value)));
+        var directives = new TreeMap<>(state.directives());
+        OneShardDirectives.ports(state, process.port())
+                .forEach((name, port) -> directives.put(name, port.toString()));
+        directives.forEach((name, value) -> command.addAll(List.of("--" + name, value)));
         if (state.appendfsync() != null) {
             command.addAll(List.of("--appendonly", "yes", "--appendfsync", state.appendfsync()));
         }
@@ -503,7 +515,8 @@ public final class LocalCluster {
                         + 1;
         while (port + Ports.BUS_OFFSET <= Ports.PORT_MAX
                 && (port == state.controlPort()
-                        || !Ports.taken(List.of(port, port + Ports.BUS_OFFSET)).isEmpty())) {
+                        || !Ports.taken(List.of(port)).isEmpty()
+                        || !Ports.taken(furtherPorts(state, port)).isEmpty())) {
             port++;
         }
         if (port + Ports.BUS_OFFSET > Ports.PORT_MAX) {
