@@ -195,6 +195,9 @@ appendonly {{ ternary "yes" "no" (and .Values.persistence.enabled (default false
 appendfsync always
 {{- end }}
 cluster-enabled yes
+{{- if include "dunlin.hasDatabases" . }}
+cluster-databases {{ (.Values.cluster.config).databases | default 16 }}
+{{- end }}
 cluster-config-file nodes.conf
 cluster-node-timeout {{ .Values.cluster.nodeTimeoutMs }}
 # Addresses are those of Services, so they stay, and no client waits for DNS.
