@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
             "  clusterctl up                        3 primaries and 3 replicas on ports",
             "                                       7001-7006, the control plane on 7000",
             "  clusterctl up --shards 4 --replicas 2 --port-base 7101",
-            "  clusterctl up --shards 1             failover for clients with a URL or Sentinels",
+            "  clusterctl up --shards 1             failover without a cluster client",
             "  clusterctl up --durability lossless  no failover loses an acknowledged write",
             "  clusterctl up --set maxmemory=1gb --set appendonly=yes",
             "  clusterctl up --in-process           all nodes in one process",

@@ -4,7 +4,6 @@ package dev.dunlin.cli.local;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.ForeignProgram;
-import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.secrets.NodeLogin;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -78,7 +77,7 @@ public final class LocalCluster {
             long nodeTimeoutMs,
             boolean inProcess) {
         int nodes = Math.clamp((long) shards * (replicas + 1L), -1, NODES_MAX + 1);
-        if (!PlacementPlanner.isValidShardCount(shards) || replicas < 0 || nodes > NODES_MAX) {
+        if (shards < 1 || shards == 2 || replicas < 0 || nodes > NODES_MAX) {
             throw usage(
                     "a cluster needs one shard or at least 3 shards, 0 or more replicas each, and at most "
                             + NODES_MAX

@@ -2,7 +2,6 @@
 package dev.dunlin.cli.local;
 
 import dev.dunlin.cli.CliException;
-import dev.dunlin.controlplane.nodeclient.Voting;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,6 +13,7 @@ final class OneShardDirectives {
     private static final List<String> PORTS = List.of("primary-port", "sentinel-port");
     private static final int PRIMARY_PORT_OFFSET = 1_000;
     private static final int SENTINEL_PORT_OFFSET = 2_000;
+    private static final int VOTERS_MIN = 3;
 
     private OneShardDirectives() {}
 
@@ -21,8 +21,8 @@ final class OneShardDirectives {
         var directives = new TreeMap<String, String>();
         directives.put("primary-port", Integer.toString(portBase + PRIMARY_PORT_OFFSET));
         directives.put("sentinel-port", Integer.toString(portBase + SENTINEL_PORT_OFFSET));
-        if (nodes >= Voting.VOTERS_MIN) {
-            directives.put(Voting.DIRECTIVE, Voting.ALL);
+        if (nodes >= VOTERS_MIN) {
+            directives.put("cluster-voters", "all");
         }
         return directives;
     }

@@ -53,20 +53,12 @@ class OneShardClusterTest {
                 cluster.ok("failover", cluster.address(0), "--yes");
                 try (var application = client.connect(url)) {
                     assertThat(application.sync().exists("a", "b")).isEqualTo(2);
-                    var grown =
-                            cluster.ok(
-                                    "scale",
-                                    "--shards",
-                                    "3",
-                                    "--replicas",
-                                    "0",
-                                    "--settle",
-                                    "1",
-                                    "--yes");
-                    assertThat(grown.out() + grown.err())
+                    var plan = cluster.ok("scale", "--shards", "2", "--replicas", "0", "--dry-run");
+                    assertThat(plan.out())
                             .contains(
                                     "keys of several slots", "use the primary port", "keys in db3");
                 }
+                cluster.ok("scale", "--shards", "3", "--replicas", "0", "--settle", "1", "--yes");
                 load.awaitWrites(50);
                 load.stop();
                 assertThat(load.lostOrWrong()).isEmpty();
