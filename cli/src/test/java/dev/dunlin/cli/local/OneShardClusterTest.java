@@ -53,7 +53,7 @@ class OneShardClusterTest {
                 cluster.ok("failover", cluster.address(0), "--yes");
                 try (var application = client.connect(url)) {
                     assertThat(application.sync().exists("a", "b")).isEqualTo(2);
-                    var plan = cluster.ok("scale", "--shards", "2", "--replicas", "0", "--dry-run");
+                    var plan = cluster.ok("scale", "--shards", "3", "--replicas", "0", "--dry-run");
                     assertThat(plan.out())
                             .contains(
                                     "keys of several slots", "use the primary port", "keys in db3");
