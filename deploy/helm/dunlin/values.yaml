@@ -216,6 +216,23 @@ controlPlane:
     limits:
       memory: 512Mi
 
+console:
+  # -- Serve the web console and the JSON API through the control plane's Service. Callers are checked as for gRPC.
+  enabled: true
+  # -- Its port. If the control plane already uses that port, the next one is taken.
+  port: 7080
+  # -- Host names by which browsers reach it, besides localhost, IP addresses, the short names of the Service and `ingress.host`.
+  hosts: []
+  ingress:
+    # -- Create an Ingress for this host name. It needs `controlPlane.tokensSecret`.
+    host: ""
+    # -- Its IngressClass; empty means the default.
+    className: ""
+    # -- A Secret with the certificate for that host. Without TLS, tokens cross the network unencrypted.
+    tlsSecret: ""
+    # -- Its annotations.
+    annotations: {}
+
 service:
   # -- Type of the Service through which clients find the cluster: ClusterIP, NodePort or LoadBalancer. Cluster clients then
   # -- connect to the addresses that nodes announce, which exist only inside Kubernetes.

@@ -155,6 +155,12 @@ argocd.argoproj.io/sync-options: Prune=false
 - {{ printf "0.0.0.0:%d" (int .Values.controlPlane.port) | quote }}
 - --http-listen
 - "0.0.0.0:{{ include "dunlin.controlHttpPort" . }}"
+{{- if include "dunlin.consolePort" . }}
+- --console-listen
+- "0.0.0.0:{{ include "dunlin.consolePort" . }}"
+- --console-hosts
+- {{ include "dunlin.consoleHosts" . | quote }}
+{{- end }}
 - --log-format
 - {{ .Values.logFormat | default "text" }}
 - --data-dir

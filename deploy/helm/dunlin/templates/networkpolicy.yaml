@@ -72,6 +72,10 @@ spec:
       ports:
         - protocol: TCP
           port: grpc
+        {{- if include "dunlin.consolePort" $ }}
+        - protocol: TCP
+          port: console
+        {{- end }}
     {{- end }}
     {{- with $monitors }}
     - from:

@@ -100,4 +100,10 @@ spec:
       port: {{ .Values.controlPlane.port }}
       targetPort: grpc
       appProtocol: {{ if (.Values.tls).enabled }}tls{{ else }}kubernetes.io/h2c{{ end }}
+    {{- if include "dunlin.consolePort" . }}
+    - name: console
+      port: {{ include "dunlin.consolePort" . }}
+      targetPort: console
+      appProtocol: {{ if (.Values.tls).enabled }}https{{ else }}http{{ end }}
+    {{- end }}
 {{- end }}

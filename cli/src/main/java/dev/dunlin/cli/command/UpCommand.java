@@ -22,8 +22,10 @@ import dev.dunlin.controlplane.v1.Workflow;
 import dev.dunlin.controlplane.v1.WorkflowState;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -159,7 +161,7 @@ final class UpCommand implements Callable<Integer> {
                 }
                 ClusterStatus status = awaitReady(connection);
                 requireDurability(status);
-                report(directory, state, status);
+                report(directory, state, status, ConsoleAddress.of(connection));
             }
             return ExitCode.OK.status();
         }
@@ -344,7 +346,11 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    private void report(ClusterDirectory directory, ClusterState state, ClusterStatus status) {
+    private void report(
+            ClusterDirectory directory,
+            ClusterState state,
+            ClusterStatus status,
+            Optional<String> console) {
         int port = state.nodePorts().getFirst();
         var text = new StringBuilder(StatusView.render(session.terminal(), status));
         text.append("\nConnect\n");
@@ -361,14 +367,22 @@ final class UpCommand implements Callable<Integer> {
         text.append("  clusterctl status        control plane at 127.0.0.1:")
                 .append(state.controlPort())
                 .append('\n');
+        console.ifPresent(url ->
+                text.append("  ")
+                        .append(url)
+                        .append("   web console")
+                        .append(secrets.exist() ? "; the token is in " + secrets.tokenFile() : "")
+                        .append('\n'));
         text.append("Data and logs in ").append(directory.path()).append('\n');
         var document = Document.of(status);
-        document.put(
-                "spec",
-                Map.of(
-                        "directory", directory.path().toString(),
-                        "controlPlane", "127.0.0.1:" + state.controlPort(),
-                        "seed", "127.0.0.1:" + port));
+        var spec =
+                new HashMap<>(
+                        Map.of(
+                                "directory", directory.path().toString(),
+                                "controlPlane", "127.0.0.1:" + state.controlPort(),
+                                "seed", "127.0.0.1:" + port));
+        console.ifPresent(url -> spec.put("console", url));
+        document.put("spec", spec);
         session.print(common.output, text.toString(), document);
     }
 }

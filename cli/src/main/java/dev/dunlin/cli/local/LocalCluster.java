@@ -283,6 +283,8 @@ public final class LocalCluster {
         command.add("dev.dunlin.controlplane.Main");
         command.add("--listen");
         command.add("127.0.0.1:" + process.port());
+        command.add("--console-listen");
+        command.add("127.0.0.1:" + Ports.forConsole(process.port()));
         command.add("--data-dir");
         command.add(data.toString());
         command.add("--seeds");
