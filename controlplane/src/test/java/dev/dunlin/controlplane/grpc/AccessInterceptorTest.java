@@ -80,7 +80,10 @@ class AccessInterceptorTest {
                         temp.toString(),
                         "--listen",
                         "127.0.0.1:0",
-                        "--console-listen", "127.0.0.1:0", "--token-file", tokens.toString());
+                        "--console-listen",
+                        "127.0.0.1:0",
+                        "--token-file",
+                        tokens.toString());
         try (var controlPlane = ControlPlane.listen(options, Optional.empty())) {
             var channel =
                     NettyChannelBuilder.forAddress("127.0.0.1", controlPlane.port())
@@ -89,9 +92,11 @@ class AccessInterceptorTest {
             try {
                 assertThat(call(channel, "grpc.health.v1.Health/Check")).isEqualTo(Status.Code.OK);
                 // It only tells callers their own role.
-String session = "dunlin.controlplane.v1.ConsoleService/GetSession";
-assertThat(call(channel, session)).isEqualTo(Status.Code.OK);
-assertThat(methods()).filteredOn(method -> !method.equals(session)).hasSizeGreaterThan(16)
+                String session = "dunlin.controlplane.v1.ConsoleService/GetSession";
+                assertThat(call(channel, session)).isEqualTo(Status.Code.OK);
+                assertThat(methods())
+                        .filteredOn(method -> !method.equals(session))
+                        .hasSizeGreaterThan(16)
                         .allSatisfy(method -> assertGuarded(channel, method));
             } finally {
                 channel.shutdownNow();
