@@ -7,10 +7,16 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout } from 'node:timers/promises';
 
-export const HOT_KEY = '<img src=x onerror=alert(1)>';
-export const CLIENT_NAME = '<b>checkout</b>';
+/** Pictures for the manual get ordinary names. The test has names that look like markup. */
+const PLAIN = process.argv.includes('--pictures');
+export const HOT_KEY = PLAIN ? 'stock:sneaker-42' : '<img src=x onerror=alert(1)>';
+export const CLIENT_NAME = PLAIN ? 'checkout' : '<b>checkout</b>';
+export const REASON = PLAIN ? 'Flash sale' : 'Hot shard <img src=x onerror=alert(2)>';
 export const SECRET_VALUE = 'card-4111';
+
+const SESSIONS = 9000;
 
 export class Cluster {
   password = randomUUID();
@@ -23,6 +29,7 @@ export class Cluster {
   links = new Map();
   /** @type {Map<string, number>} */
   owners = new Map();
+  refusals = new Set();
 
   /** @param {string} root @param {number} port */
   constructor(root, port) {
@@ -41,8 +48,8 @@ export class Cluster {
     for (const [index, port] of this.ports.entries()) {
       await this.send(port, 'CONFIG', 'SET', 'cluster-announce-location', `eu-1${'abcbca'[index]}/host-${index}`);
     }
-    await Promise.all(Array.from({ length: 9000 }, (_, n) => this.onKey('SET', `session:${n}`, 'x'.repeat(20 + ((n * n) % 900)))));
-    await this.onKey('SET', 'report:yearly', 'x'.repeat(20_000));
+    await Promise.all(Array.from({ length: SESSIONS }, (_, n) => this.store(`session:${n}`, 'x'.repeat(20 + ((n * n) % 900)))));
+    await this.store('report:yearly', 'x'.repeat(20_000));
     await this.plantSlowCommands();
   }
 
@@ -87,6 +94,22 @@ export class Cluster {
     const port = Number(reply.split(':').at(-1));
     this.owners.set(key, port);
     return this.send(port, command, key, ...rest);
+  }
+
+  /** A new cluster on a busy machine may refuse writes for a moment. @param {string} key @param {string} value */
+  async store(key, value) {
+    const deadline = Date.now() + 60_000;
+    for (let reply; (reply = await this.onKey('SET', key, value)) !== '+OK'; await setTimeout(100)) {
+      if (!this.refusals.has(reply)) console.log(`retrying after ${reply}`);
+      this.refusals.add(reply);
+      if (Date.now() > deadline) throw new Error(`SET ${key}: ${reply}`);
+    }
+  }
+
+  /** How many of the keys that were stored at the start cannot be found. */
+  async missingKeys() {
+    const replies = await Promise.all(Array.from({ length: SESSIONS }, (_, n) => this.onKey('EXISTS', `session:${n}`)));
+    return replies.filter((reply) => reply === ':0').length;
   }
 
   /** About 2,000 commands a second, of which the hot key gets 30 %. */

@@ -2,7 +2,7 @@
 // Measures what an open console costs the nodes.
 import { setTimeout } from 'node:timers/promises';
 
-const SECONDS = 20;
+const SECONDS = 15;
 
 /** @param {import('./tab.js').Tab} tab @param {import('./cluster.js').Cluster} cluster */
 export async function measureCost(tab, cluster) {

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // What an operator and a viewer do on a live cluster.
 import assert from 'node:assert/strict';
-import { CLIENT_NAME, HOT_KEY, SECRET_VALUE } from './cluster.js';
+import { CLIENT_NAME, HOT_KEY, REASON, SECRET_VALUE } from './cluster.js';
 
 /** @typedef {import('./cluster.js').Cluster} Cluster @typedef {import('./tab.js').Tab} Tab */
 
 const FIRST_LOAD_BYTES_MAX = 300_000;
-const REASON = 'Hot shard <img src=x onerror=alert(2)>';
 
 /** @param {Tab} tab @param {Cluster} cluster */
 export async function lookAround(tab, cluster) {
@@ -83,6 +82,7 @@ export async function rebalance(tab) {
 
   await tab.go('Slots');
   await tab.see(/[1-9]\d* slots to be migrated/);
+  await tab.see(/^[\d,]+\/s$/);
   await tab.check('slots');
   await tab.go('Workflows');
   await tab.button('Throttle…').click();

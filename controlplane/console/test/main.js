@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The browser test of the console; see `bin/dev console --help`.
+import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
 import { chromium } from 'playwright-core';
 import { Cluster } from './cluster.js';
@@ -26,6 +27,7 @@ try {
   await viewOnly(await Tab.open(browser), cluster);
   await rebalance(tab);
   cluster.stopLoad();
+  assert.equal(await cluster.missingKeys(), 0);
   await changeSetting(tab);
   await thousandNodes(await Tab.open(browser), cluster.url);
   if (values.cost) await measureCost(tab, cluster);

@@ -3,7 +3,7 @@
 import { h } from './dom.js';
 import { clock } from './format.js';
 
-const [WIDTH, HEIGHT, LEFT, TOP, BOTTOM] = [460, 124, 62, 8, 102];
+const [WIDTH, HEIGHT, LEFT, TOP, BOTTOM] = [460, 112, 62, 8, 90];
 /** Samples that are further apart are not joined. */
 const GAP_MS = 20_000;
 

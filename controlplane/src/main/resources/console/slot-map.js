@@ -49,7 +49,7 @@ export function slotMap({ colourOf, owners, moving, selected, select }) {
       }
       if (moving.has(slot)) {
         pen.fillStyle = colour('text');
-        pen.fillRect(x + 1, y + 1, CELL - 2, CELL - 2);
+        pen.fillRect(x + 2, y + 2, CELL - 4, CELL - 4);
       }
     }
     const [x, y] = corner(selected);

@@ -2,7 +2,7 @@
 // Failovers and changes, newest first.
 import { stream } from '../api.js';
 import { h } from '../dom.js';
-import { capital, date, words } from '../format.js';
+import { date, words } from '../format.js';
 import { poll, redraw, whileVisible } from '../state.js';
 import { badge, card, choice, commandLine, empty, facts, failure, muted, pager } from '../widgets.js';
 
@@ -14,7 +14,7 @@ const TONES = { FAILOVER: 'warn', NODE_DOWN: 'bad', NODE_UP: 'good', NODE_RESTAR
 function eventRow({ number, timeMs, kind, object, text, details }) {
   const pairs = Object.entries(details);
   return h('li', { id: `event-${number}` }, muted(date(timeMs)), h('div', {}, badge(TONES[kind] ?? 'plain', words(kind))),
-    h('div', {}, h('p', {}, h('strong', {}, object), ' ', capital(text)),
+    h('div', {}, h('p', {}, h('strong', {}, object), ' ', text),
       kind === 'FAILOVER' && h('details', {}, h('summary', {}, 'Details'), facts(pairs.map(([name, value]) => [words(name), value])))));
 }
 

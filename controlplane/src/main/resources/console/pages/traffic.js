@@ -11,7 +11,7 @@ function hotKeys() {
   /** @type {Loaded<Replies['LoadService/Get']>} */
   let result = {};
   // Tracking keys costs the nodes CPU time, so it is not repeated unasked.
-  const measure = () => load((result = {}), () => call('LoadService/Get', { keysMax: 6, windowMs: 1000 }));
+  const measure = () => load((result = {}), () => call('LoadService/Get', { keysMax: 5, windowMs: 1000 }));
   void measure();
   return () => card('Hot keys', h('div.actions', {}, commandLine('clusterctl top --once'), action('Measure again', 'viewer', () => [measure(), redraw()])),
     loaded(result, 'Measuring for one second…', ({ keys, shards }) => [

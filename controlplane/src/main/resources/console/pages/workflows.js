@@ -4,7 +4,7 @@ import { call } from '../api.js';
 import { undo } from '../changes.js';
 import { confirmChange } from '../confirm.js';
 import { h } from '../dom.js';
-import { capital, clusterctl, date, duration, whole, words } from '../format.js';
+import { capital, clusterctl, count, date, duration, whole, words } from '../format.js';
 import { poll, state } from '../state.js';
 import { action, badge, bar, card, commandLine, empty, facts, field, loaded, muted, notice, pager, planButton, table } from '../widgets.js';
 
@@ -49,12 +49,13 @@ function activeCard(workflow) {
   const p99 = state.samples.at(-1)?.p99Microseconds;
   return card(`${words(workflow.kind)} · ${workflow.id}`,
     h('div.actions', {}, stateBadge(workflow), steer(workflow.paused ? 'Resume' : 'Pause', workflow), migrates && throttle(workflow), steer('Cancel', workflow)),
-    h('p', {}, workflow.reason, ' ', muted(`Started by ${workflow.caller || 'an unknown caller'} on ${date(workflow.createdMs)}`)),
+    workflow.reason && h('p', {}, workflow.reason),
+    h('p', {}, muted(`Started by ${workflow.caller || 'an unknown caller'} on ${date(workflow.createdMs)}`)),
     bar(done, total, 'Progress'),
     facts([[migrates ? 'Slots' : 'Steps', `${whole(done)} of ${whole(total)}`], ['Keys moved', whole(progress.keysDone)],
       ['Time left', progress.eta ? duration(Math.ceil(progress.eta.seconds) * 1e6) : '–'],
-      ['Limit', workflow.slotsPerSecondMax ? `${whole(workflow.slotsPerSecondMax)} slots/s` : 'None'], ['Cluster p99', p99 ? duration(p99) : '–']]),
-    h('p.muted.clipped', {}, capital(progress.currentStep)), progress.stallReason && notice('warn', capital(progress.stallReason)));
+      ['Limit', workflow.slotsPerSecondMax ? `${count(workflow.slotsPerSecondMax, 'slot')}/s` : 'None'], ['Cluster p99', p99 ? duration(p99) : '–']]),
+    h('p.muted.clipped', {}, capital(progress.currentStep)), !workflow.paused && progress.stallReason && notice('warn', capital(progress.stallReason)));
 }
 
 /** @param {Workflow} workflow */
