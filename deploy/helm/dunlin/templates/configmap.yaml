@@ -1,7 +1,6 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 {{- include "dunlin.validate" . -}}
 {{- include "dunlin.validateSecurity" . -}}
-{{- include "dunlin.validatePorts" . -}}
 {{- if not (include "dunlin.auth" .) }}
 # WARNING: the chart gives this cluster no password. To have one, set auth.existingSecret.
 {{- end }}
@@ -14,9 +13,6 @@ metadata:
     {{- include "dunlin.labels" . | nindent 4 }}
   annotations:
     dunlin.io/security: {{ include "dunlin.security" . }}
-    {{- if include "dunlin.hasDatabases" . }}
-    dunlin.io/databases: "yes"
-    {{- end }}
     {{- include "dunlin.keep" . | trim | nindent 4 }}
 data:
   redis.conf: |

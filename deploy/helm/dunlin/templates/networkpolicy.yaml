@@ -33,10 +33,6 @@ spec:
           port: redis
         - protocol: TCP
           port: bus
-        {{- if include "dunlin.oneShard" . }}
-        - protocol: TCP
-          port: primary
-        {{- end }}
     - from:
         {{- if .Values.networkPolicy.clients }}
         {{- toYaml .Values.networkPolicy.clients | nindent 8 }}
@@ -46,21 +42,6 @@ spec:
       ports:
         - protocol: TCP
           port: redis
-        {{- if include "dunlin.oneShard" . }}
-        - protocol: TCP
-          port: primary
-        - protocol: TCP
-          port: sentinel
-        {{- end }}
-    {{- if include "dunlin.externalType" . }}
-    - ports:
-        - protocol: TCP
-          port: external
-      {{- with .Values.networkPolicy.external }}
-      from:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-    {{- end }}
     {{- with $monitors }}
     - from:
         {{- toYaml . | nindent 8 }}
@@ -91,10 +72,6 @@ spec:
       ports:
         - protocol: TCP
           port: grpc
-        {{- if include "dunlin.consolePort" $ }}
-        - protocol: TCP
-          port: console
-        {{- end }}
     {{- end }}
     {{- with $monitors }}
     - from:

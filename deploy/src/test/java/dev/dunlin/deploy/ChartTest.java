@@ -367,7 +367,6 @@ class ChartTest {
                         "networkPolicy.monitors",
                         "controlPlane.tokensSecret",
                         "controlPlane.tokensKey",
-                        "console",
                         "memory.directMiB",
                         "controlPlane.kubernetes",
                         "controlPlane.serviceAccountName")) {

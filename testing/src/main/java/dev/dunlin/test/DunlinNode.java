@@ -146,10 +146,7 @@ public final class DunlinNode {
                 member.bus()
                         .configure(
                                 BusSettings.engine(
-                                        own.settings(),
-                                        place.busPort(),
-                                        ReservedPort.HOST,
-                                        member.view().me().endpoints().relayKey()));
+                                        own.settings(), place.busPort(), ReservedPort.HOST));
             }
             return true;
         });

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
-import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.KeptRecord;
@@ -87,9 +86,6 @@ final class Node implements Comparable<Node> {
 
     /// What its last heartbeat said about its zone and machine. It is not stored.
     Location location = Location.UNKNOWN;
-
-    /// What its last heartbeat said about its further ports. It is not stored.
-    ClientEndpoints endpoints = ClientEndpoints.NONE;
 
     /// Whether its last heartbeat named any slots, as its own or as those of its primary.
     boolean claimsSlots;
@@ -398,8 +394,7 @@ final class Node implements Comparable<Node> {
                             failureReports.size(),
                             outbound != null && outbound.open ? outbound.createdMs : 0,
                             inbound != null ? inbound.createdMs : 0,
-                            internalSecret,
-                            endpoints);
+                            internalSecret);
         }
         return view;
     }

@@ -5,7 +5,6 @@ import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.engine.VoterSet;
-import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.clusterbus.model.KeptRecord;
@@ -87,7 +86,6 @@ public final class SimCluster {
                 base.announced(),
                 null,
                 Location.UNKNOWN,
-                ClientEndpoints.NONE,
                 1000,
                 0,
                 true,

@@ -45,11 +45,7 @@ public final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplB
                     return ChangeCalls.run(
                             changes,
                             request.getOptions(),
-                            () ->
-                                    changes.createCluster(
-                                            addresses,
-                                            request.getReplicasPerShard(),
-                                            request.getAcceptNoFailover()));
+                            () -> changes.createCluster(addresses, request.getReplicasPerShard()));
                 });
     }
 

@@ -40,8 +40,6 @@ public record Finding(
         CONFIGURATION_UNKNOWN,
         CONFIGURATION_OUTDATED,
         SHARED_ZONE,
-        TTLS_HELD,
-        NO_AUTOMATIC_FAILOVER,
-        VOTERS_DIFFER
+        TTLS_HELD
     }
 }

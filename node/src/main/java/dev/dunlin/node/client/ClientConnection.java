@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.command.link.ClientWait;
-import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.durability.ReplyBarrier.Decision;
 import dev.dunlin.node.replication.PrimaryFeed;
@@ -104,9 +103,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
                         registry.nextId(),
                         this,
                         steadyMs,
-                        socket.port() != PortKind.SENTINEL && !processor.requiresAuthentication(),
+                        !processor.requiresAuthentication(),
                         registry.openAccount());
-        client.port(socket.port());
     }
 
     Client client() {
@@ -132,7 +130,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
     /// {@return whether the client still has to authenticate}
     boolean isUnauthenticated() {
-        return socket.isInHandshake() || processor.isAnonymous(client);
+        return socket.isInHandshake()
+                || (!client.authenticated() && processor.requiresAuthentication());
     }
 
     private void countUnauthenticated(long bytes) {

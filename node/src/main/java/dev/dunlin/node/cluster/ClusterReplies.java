@@ -54,7 +54,7 @@ public final class ClusterReplies {
         NodeId primary = node.primary();
         line.append(node.id())
                 .append(' ')
-                .append(ports.text(node))
+                .append(ports.of(node.address()))
                 .append(' ')
                 .append(node.flags())
                 .append(' ')
@@ -160,17 +160,16 @@ public final class ClusterReplies {
     }
 
     private static void slotsNode(
-            NodeView node, EndpointType preferred, ClientPorts ports, ReplyWriter reply) {
-        EndpointType endpoints = ports.type(node, preferred);
+            NodeView node, EndpointType endpoints, ClientPorts ports, ReplyWriter reply) {
         reply.array(4);
-        endpoint(node, endpoints, ports, reply);
-        reply.integer(ports.port(node));
+        endpoint(node, endpoints, reply);
+        reply.integer(ports.of(node.address()).port());
         reply.bulk(node.id().toString());
         Map<String, String> metadata = new LinkedHashMap<>();
         if (endpoints != EndpointType.IP) {
-            metadata.put("ip", ports.ip(node));
+            metadata.put("ip", node.address().ip());
         }
-        String hostname = ports.hostname(node);
+        String hostname = node.address().hostname();
         if (endpoints != EndpointType.HOSTNAME && hostname != null && !hostname.isEmpty()) {
             metadata.put("hostname", hostname);
         }
@@ -181,12 +180,11 @@ public final class ClusterReplies {
         });
     }
 
-    private static void endpoint(
-            NodeView node, EndpointType endpoints, ClientPorts ports, ReplyWriter reply) {
+    private static void endpoint(NodeView node, EndpointType endpoints, ReplyWriter reply) {
         if (endpoints == EndpointType.UNKNOWN_ENDPOINT) {
             reply.nil();
         } else {
-            reply.bulk(ports.endpoint(node, endpoints));
+            reply.bulk(endpoints.of(node));
         }
     }
 
@@ -232,12 +230,11 @@ public final class ClusterReplies {
     }
 
     private static void shardsNode(
-            NodeView node, EndpointType preferred, ClientPorts ports, ReplyWriter reply) {
-        EndpointType endpoints = ports.type(node, preferred);
-        String hostname = ports.hostname(node);
+            NodeView node, EndpointType endpoints, ClientPorts ports, ReplyWriter reply) {
+        String hostname = node.address().hostname();
         boolean named = hostname != null && !hostname.isEmpty();
-        int port = ports.port(node, false);
-        int tlsPort = ports.port(node, true);
+        int port = ports.plain(node.address());
+        int tlsPort = ports.tls(node.address());
         reply.map(6 + (named ? 1 : 0) + (port != 0 ? 1 : 0) + (tlsPort != 0 ? 1 : 0));
         reply.bulk("id");
         reply.bulk(node.id().toString());
@@ -250,9 +247,9 @@ public final class ClusterReplies {
             reply.integer(tlsPort);
         }
         reply.bulk("ip");
-        reply.bulk(ports.ip(node));
+        reply.bulk(node.address().ip());
         reply.bulk("endpoint");
-        endpoint(node, endpoints, ports, reply);
+        endpoint(node, endpoints, reply);
         if (named) {
             reply.bulk("hostname");
             reply.bulk(java.util.Objects.requireNonNull(hostname));

@@ -29,8 +29,4 @@ final class LeavingSlots {
     boolean contains(int slot) {
         return slots.contains(slot);
     }
-
-    boolean isEmpty() {
-        return slots.isEmpty();
-    }
 }

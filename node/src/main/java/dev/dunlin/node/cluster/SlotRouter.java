@@ -97,8 +97,8 @@ final class SlotRouter {
                         + " "
                         + slot
                         + " "
-                        + ports.endpoint(target, options.endpointType)
+                        + options.endpointType.of(target)
                         + ":"
-                        + ports.port(target));
+                        + ports.of(target.address()).port());
     }
 }

@@ -48,10 +48,6 @@ public final class OpenSlots {
         }
     }
 
-    public boolean isEmpty() {
-        return marks.isEmpty();
-    }
-
     public void clear() {
         marks.clear();
     }

@@ -18,7 +18,6 @@ import dev.dunlin.node.network.Network;
 import dev.dunlin.node.replication.SnapshotCut;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +36,6 @@ final class ClusterMembership implements AutoCloseable {
     private final ClusterOrders orders;
     private final Incarnation incarnation;
     private final Executor background;
-    private final UUID relayKey = UUID.randomUUID();
     private volatile @Nullable ClusterMember member;
 
     /// The value of `cluster-announce-ip`, and the address that it resolved to.
@@ -74,7 +72,7 @@ final class ClusterMembership implements AutoCloseable {
         HostStatus status = orders.restore(loaded);
         String name = settings.get(Directives.CLUSTER_ANNOUNCE_IP);
         String ip = AnnouncedIp.ofSystem().find(name);
-        BusConfig config = BusSettings.read(settings, network, ip, relayKey);
+        BusConfig config = BusSettings.read(settings, network, ip);
         ClusterMember joined =
                 ClusterMember.join(
                         config,
@@ -101,7 +99,7 @@ final class ClusterMembership implements AutoCloseable {
     /// CONFIG SET has changed something that the cluster's rules depend on.
     private void configure(ClusterMember joined, int busPort) {
         lookUpIfNew(() -> configure(joined, busPort));
-        EngineConfig changed = BusSettings.engine(settings, busPort, announcedIp, relayKey);
+        EngineConfig changed = BusSettings.engine(settings, busPort, announcedIp);
         configureRouting(joined);
         loop.watchPauses(changed.leaseMs(), joined::wasFrozen);
         joined.bus().configure(changed);

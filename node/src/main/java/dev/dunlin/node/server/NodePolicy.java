@@ -7,7 +7,6 @@ import dev.dunlin.node.command.KeyRouting;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.lossless.InSyncMember;
-import dev.dunlin.node.relay.PrimaryPort;
 import dev.dunlin.node.replication.Failover;
 import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.Replication;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// disk and memory.
 ///
 /// Thread: called on the node's loop.
-final class NodePolicy implements NodeState, PrimaryPort.Host {
+final class NodePolicy implements NodeState {
     private final KeyRouting routing = new KeyRouting();
     private final NodeParts parts;
 
@@ -143,15 +142,5 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
                                 (database, its, key) ->
                                         parts.migrator.isSending(database, its.copy(key))))
                 || parts.slotMigrator.holds(client, command, args);
-    }
-
-    @Override
-    public boolean leadsData() {
-        return !isReplica() && !isLoading();
-    }
-
-    @Override
-    public boolean mayWrite() {
-        return parts.guards.mayServe() && mayChangeLosslessData();
     }
 }

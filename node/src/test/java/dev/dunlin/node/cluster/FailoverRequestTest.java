@@ -3,7 +3,6 @@ package dev.dunlin.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
@@ -60,8 +59,7 @@ class FailoverRequestTest {
                         0,
                         0,
                         0,
-                        null,
-                        ClientEndpoints.NONE);
+                        null);
         var answer = new CompletableFuture<String>();
         FailoverRequest.send(
                 loop,

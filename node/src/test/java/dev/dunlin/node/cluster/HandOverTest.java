@@ -3,7 +3,6 @@ package dev.dunlin.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClusterHealth;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.InSyncView;
@@ -54,8 +53,7 @@ class HandOverTest {
                 0,
                 1,
                 1,
-                null,
-                ClientEndpoints.NONE);
+                null);
     }
 
     private static NodeView replica(NodeId id, String ip, long offset) {

@@ -9,5 +9,4 @@ public sealed interface PingExtension
                 ShardIdExt,
                 InternalSecretExt,
                 HistoryExt,
-                LocationExt,
-                EndpointsExt {}
+                LocationExt {}

@@ -113,7 +113,6 @@ public final class ClusterCommands {
     }
 
     static ClusterMember member(CommandContext ctx) {
-        CommandException.check(!ctx.client().seesStandalone(), RespError.CLUSTER_DISABLED);
         ClusterMember member = ctx.services().cluster();
         if (member == null) {
             // A node joins its cluster when it has loaded its data.
@@ -305,7 +304,7 @@ public final class ClusterCommands {
     }
 
     private static ClientPorts ports(CommandContext ctx) {
-        return ctx.client().portsIn(member(ctx));
+        return member(ctx).portsFor(ctx.client().sender().link().usesTls());
     }
 
     private static void verbatim(ReplyWriter reply, String text) {

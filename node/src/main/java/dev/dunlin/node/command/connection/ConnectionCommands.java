@@ -17,7 +17,6 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Reach;
 import dev.dunlin.node.command.args.Secrets;
-import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.support.ModuleList;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Version;
@@ -56,7 +55,7 @@ public final class ConnectionCommands {
         }
         if (args.count() == 3) {
             ctx.access().logIn(args, 1, 2);
-        } else if (!ctx.access().hasDefaultPassword(ctx.client())) {
+        } else if (!ctx.access().users().defaultUser().rights().needsPassword()) {
             throw new CommandException(RespError.NO_PASSWORD_SET);
         } else {
             ctx.access().logIn(args, 0, 1);
@@ -117,8 +116,7 @@ public final class ConnectionCommands {
         Client client = ctx.client();
         NodeServices services = ctx.services();
         String zone = services.settings().get(Directives.AVAILABILITY_ZONE);
-        boolean sentinel = client.port() == PortKind.SENTINEL;
-        reply.map(sentinel ? 6 : zone.isEmpty() ? 7 : 8);
+        reply.map(zone.isEmpty() ? 7 : 8);
         reply.bulk("server");
         reply.bulk("redis");
         reply.bulk("version");
@@ -128,14 +126,7 @@ public final class ConnectionCommands {
         reply.bulk("id");
         reply.integer(client.id());
         reply.bulk("mode");
-        if (sentinel) {
-            reply.bulk("sentinel");
-            reply.bulk("modules");
-            reply.array(0);
-            return;
-        }
-        reply.bulk(
-                services.clusterEnabled() && !client.seesStandalone() ? "cluster" : "standalone");
+        reply.bulk(services.clusterEnabled() ? "cluster" : "standalone");
         reply.bulk("role");
         reply.bulk(services.replication().primary().isPresent() ? "replica" : "master");
         reply.bulk("modules");

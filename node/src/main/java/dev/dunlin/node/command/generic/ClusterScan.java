@@ -5,7 +5,6 @@ import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.node.cluster.ClientPorts;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
@@ -38,10 +37,10 @@ final class ClusterScan {
     private final ClusterView view;
     private final Database database;
     private final String me;
-    private final ClientPorts ports;
+    private final boolean tls;
 
-    private ClusterScan(ClusterMember member, Database database, String runId, ClientPorts ports) {
-        this.ports = ports;
+    private ClusterScan(ClusterMember member, Database database, String runId, boolean tls) {
+        this.tls = tls;
         this.member = member;
         this.view = member.view();
         this.database = database;
@@ -60,7 +59,7 @@ final class ClusterScan {
                         member,
                         ctx.database(),
                         ctx.services().observation().runId(),
-                        ctx.client().portsIn(member));
+                        ctx.client().link().usesTls());
         ClusterCursor next = scan.next(args, options, found);
         found.keep(ctx, options);
         reply.array(2);
@@ -104,7 +103,7 @@ final class ClusterScan {
         String move = moveOf(slot);
         boolean sameMove = cursor.source().equals(me) && cursor.move().equals(move);
         if (sameMove && cursor.reader() != null && target != null) {
-            throw new CommandException(member.askAt(slot, target, ports));
+            throw new CommandException(member.askAt(slot, target, tls));
         }
         // A position that was reached while keys left says nothing about keys that have come back.
         boolean valid = cursor.reader() != null || cursor.move().isEmpty() || sameMove;

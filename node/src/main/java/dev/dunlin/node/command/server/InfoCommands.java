@@ -33,9 +33,7 @@ public final class InfoCommands {
         for (int i = 1; i < args.count(); i++) {
             names.add(args.text(i));
         }
-        String text =
-                InfoSections.text(
-                        InfoSection.of(names), new NodeFacts(ctx, ctx.client().seesStandalone()));
+        String text = InfoSections.text(InfoSection.of(names), new NodeFacts(ctx));
         reply.verbatim("txt", text.getBytes(UTF_8));
     }
 }

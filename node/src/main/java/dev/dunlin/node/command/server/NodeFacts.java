@@ -50,15 +50,7 @@ public final class NodeFacts implements InfoFacts {
     private final Settings settings;
     private final Observation observation;
 
-    private final boolean showsCluster;
-
     public NodeFacts(CommandContext ctx) {
-        this(ctx, false);
-    }
-
-    /// @param standalone whether to hide that the node is in a cluster
-    NodeFacts(CommandContext ctx, boolean standalone) {
-        this.showsCluster = ctx.services().clusterEnabled() && !standalone;
         this.ctx = ctx;
         this.services = ctx.services();
         this.settings = services.settings();
@@ -79,7 +71,7 @@ public final class NodeFacts implements InfoFacts {
     public Server server() {
         Path file = settings.file();
         return new Server(
-                showsCluster,
+                services.clusterEnabled(),
                 System.getProperty("os.name")
                         + " "
                         + System.getProperty("os.version")
@@ -122,7 +114,6 @@ public final class NodeFacts implements InfoFacts {
         int blocked = 0;
         int withTimeout = 0;
         int subscribed = 0;
-        int onPrimaryPort = 0;
         long inputMax = 0;
         long outputMax = 0;
         for (Client client : services.clients()) {
@@ -131,7 +122,6 @@ public final class NodeFacts implements InfoFacts {
             blocked += wait == null ? 0 : 1;
             withTimeout += wait != null && wait.hasTimeout() ? 1 : 0;
             subscribed += client.isSubscribed() ? 1 : 0;
-            onPrimaryPort += client.seesStandalone() ? 1 : 0;
             inputMax = Math.max(inputMax, client.link().queryBufferBytes());
             outputMax = Math.max(outputMax, client.link().outputBufferBytes());
         }
@@ -147,7 +137,6 @@ public final class NodeFacts implements InfoFacts {
                 services.tracking().clients(),
                 subscribed,
                 withTimeout,
-                onPrimaryPort,
                 new Awaited(
                         ctx.listeners().watches().clients(),
                         ctx.listeners().watches().keys(),
@@ -244,7 +233,6 @@ public final class NodeFacts implements InfoFacts {
                 stats.writes,
                 stats.inputOverruns,
                 stats.outputOverruns,
-                stats.crossSlotCommands,
                 denied(),
                 observation.loop().facts());
     }
@@ -349,7 +337,7 @@ public final class NodeFacts implements InfoFacts {
     @Override
     public @Nullable Membership membership() {
         LeaseWaits waits = services.stats().leaseWaits;
-        return showsCluster
+        return services.clusterEnabled()
                 ? new Membership(
                         waits.count(),
                         waits.longestMs(ctx.steadyMs()),
