@@ -275,7 +275,8 @@ final class Scenarios {
     /// A node dies, and one without files starts at its address. A primary is replaced like this only while a replica can take over.
     private void replaceByBlank(SimNode node) {
         boolean primary = node.view().isPrimary();
-        if (cluster.nodes().size() > NODES_MAX || (primary && !isCalm(node))) {
+        if (cluster.nodes().size() > NODES_MAX
+                || (primary && (!isCalm(node) || !leavesMajority(node)))) {
             return;
         }
         cluster.kill(node);
@@ -292,6 +293,14 @@ final class Scenarios {
         node.retired = true;
         node.addressTaken = true;
         cluster.data.copyLost();
+    }
+
+    /// {@return whether a majority is left without `primary`, where all nodes vote} A retired node votes until it is forgotten.
+    private boolean leavesMajority(SimNode primary) {
+        List<SimNode> others =
+                cluster.nodes().stream().filter(node -> node != primary && !node.retired).toList();
+        return primary.config.voterSet() != VoterSet.ALL
+                || others.stream().allMatch(node -> 2 * others.size() > node.view().nodes().size());
     }
 
     /// {@return whether nothing is broken or about to break, and `primary` has a replica that is in sync}
