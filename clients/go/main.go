@@ -190,7 +190,7 @@ func rates() {
 }
 
 func main() {
-	check(len(os.Args) == 2, "one argument: asynq, redsync or redis_rate")
+	check(len(os.Args) == 2, "one argument: asynq, redsync, redis_rate or sentinel")
 	switch os.Args[1] {
 	case "asynq":
 		jobs()
@@ -198,7 +198,9 @@ func main() {
 		locks()
 	case "redis_rate":
 		rates()
+	case "sentinel":
+		sentinel()
 	default:
-		check(false, "one argument: asynq, redsync or redis_rate")
+		check(false, "one argument: asynq, redsync, redis_rate or sentinel")
 	}
 }

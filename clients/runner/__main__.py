@@ -6,6 +6,7 @@ import os
 import signal
 import sys
 
+import one_shard
 import page
 from install import install
 from programs import PROGRAMS
@@ -25,6 +26,10 @@ def options():
     parser.add_argument("--only", metavar="NAME", action="append", choices=[program.name for program in PROGRAMS], help="run this program; may be repeated")
     parser.add_argument("--seconds", type=float, default=3, help="how long each program keeps a server busy (default: %(default)s)")
     parser.add_argument("--port", type=int, default=7401, help="port of the one node; the cluster takes the 10th to the 16th after it (default: %(default)s)")
+    parser.add_argument(
+        "--one-shard", metavar="NAME", nargs="*", choices=[application.name for application in one_shard.APPLICATIONS],
+        help="instead, try all applications without a cluster client on one shard, or those that are named: %(choices)s",
+    )
     parser.add_argument("--tls", action="store_true", help="run only the programs of redis-py, on one node with mutual TLS")
     return parser.parse_args()
 
@@ -56,6 +61,11 @@ def main():
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     if chosen.tls:
         sys.exit(0 if over_tls(chosen) else 1)
+    if chosen.one_shard is not None:
+        applications = [each for each in one_shard.APPLICATIONS if not chosen.one_shard or each.name in chosen.one_shard]
+        rows, passed = one_shard.try_all(applications, chosen.port + 11)
+        page.update_one_shard(rows)
+        sys.exit(0 if passed else 1)
     programs = [program for program in PROGRAMS if not chosen.only or program.name in chosen.only]
     folders = {language: install(language) for language in dict.fromkeys(program.language for program in programs)}
     failed = False

@@ -15,6 +15,8 @@ NEEDED = {
     "js": ("npm", "Node.js 20 with npm; Debian: nodejs npm"),
     "python": ("python3", "Python 3.11 with venv; Debian: python3-venv"),
     "go": ("go", "Go 1.24; Debian: golang-go"),
+    "ruby": ("sidekiq", "Sidekiq; Debian: ruby-sidekiq"),
+    "java": ("mvn", "Maven; bin/dev tools"),
 }
 
 
@@ -25,6 +27,8 @@ def install(language):
         sys.exit(f"bin/dev clients: {tool} is missing ({package}); --only NAME runs programs that do not need it")
     folder = TARGET / language
     shutil.copytree(SOURCES / language, folder, dirs_exist_ok=True, ignore=shutil.ignore_patterns("__pycache__", "node_modules"))
+    if language not in LOCKS:
+        return folder
     lock = (SOURCES / language / LOCKS[language]).read_text()
     installed = folder / "installed"
     if not installed.exists() or installed.read_text() != lock:
@@ -50,6 +54,10 @@ def run(folder, *command):
 
 def version(program):
     """The version of a program's library, from the lock file."""
+    if program.language == "ruby":
+        return subprocess.run(["sidekiq", "--version"], capture_output=True, text=True, check=True).stdout.split()[1]
+    if program.language == "java":
+        return re.search(rf"<{program.package}.version>([\d.]+\d)", (SOURCES.parent / "pom.xml").read_text())[1]
     if program.language == "js":
         packages = json.loads((SOURCES / "js/package-lock.json").read_text())["packages"]
         return packages[f"node_modules/{program.package}"]["version"]

@@ -25,6 +25,28 @@ FOOT = """
 `bin/dev clients` installs the libraries, runs the programs and writes this page. `bin/dev clients --only bullmq` runs one program.
 The programs are in [clients](../clients). The comment at the top of each says what its library guarantees during a failover and when a primary fails.
 """
+ONE_SHARD = """
+## Without a cluster client
+
+These applications use [a cluster with one shard](one-shard.md), with their default settings. A producer sends jobs or writes while the primary
+changes. Afterwards, everything that the library had accepted must be done. `failed` counts the calls that raised an error in the producer.
+`bin/dev clients --one-shard` writes this table.
+
+| Library | Version | Connects by | Planned failover | Primary killed | Planned failover, lossless | Primary killed, lossless |
+|---|---|---|---|---|---|---|
+"""
+
+
+def sections() -> tuple[str, str]:
+    """The page before the second table's heading, and that table's rows."""
+    first, _, second = (PAGE.read_text() if PAGE.exists() else "").partition(ONE_SHARD)
+    return first, second
+
+
+def update_one_shard(new_rows: list[str]) -> None:
+    first, second = sections()
+    rows = {line.split("|")[1]: line for line in second.splitlines() + new_rows}
+    PAGE.write_text(first + ONE_SHARD + "\n".join(rows.values()) + "\n")
 
 
 def update(program, words, note):
@@ -34,7 +56,7 @@ def update(program, words, note):
         for line in PAGE.read_text().splitlines():
             rows.update({start: line for start in rows if line.startswith(start)})
     rows[row(program)] = f"{row(program)} {' | '.join(words)} | {note} |"
-    PAGE.write_text(HEAD + "\n".join(rows.values()) + "\n" + FOOT)
+    PAGE.write_text(HEAD + "\n".join(rows.values()) + "\n" + FOOT + ONE_SHARD + sections()[1])
 
 
 def row(program):

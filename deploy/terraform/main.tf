@@ -8,6 +8,7 @@ locals {
       shards            = var.shards
       replicas          = var.replicas
       acceptNoReplica   = var.accept_no_replica
+      acceptNoFailover  = var.accept_no_failover
       durability        = var.durability
       minCopies         = var.min_copies
       config            = var.redis_config

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 output "endpoint" {
-  description = "Where cluster clients start, from inside of Kubernetes."
+  description = "Where cluster clients start, from inside of Kubernetes. With one shard, it leads clients without cluster support to the primary."
   value       = "${var.name}.${var.namespace}.svc:${var.port}"
 }
 

@@ -53,13 +53,13 @@ variable "image" {
 }
 
 variable "shards" {
-  description = "Shards that share the slots."
+  description = "Shards that share the slots. One shard, with replicas = 2, also serves clients without cluster support."
   type        = number
   default     = 3
 
   validation {
-    condition     = var.shards >= 3 && var.shards <= 500 && floor(var.shards) == var.shards
-    error_message = "shards must be a whole number from 3 to 500."
+    condition     = var.shards >= 1 && var.shards != 2 && var.shards <= 500 && floor(var.shards) == var.shards
+    error_message = "shards must be 1, or a whole number from 3 to 500."
   }
 }
 
@@ -94,6 +94,12 @@ variable "min_copies" {
     condition     = var.min_copies >= 1 && var.min_copies <= 6 && floor(var.min_copies) == var.min_copies
     error_message = "min_copies must be a whole number from 1 to 6."
   }
+}
+
+variable "accept_no_failover" {
+  description = "Must be true for one shard with one replica: two nodes have no automatic failover."
+  type        = bool
+  default     = false
 }
 
 variable "accept_no_replica" {

@@ -22,12 +22,15 @@ image:
   pullSecrets: []
 
 cluster:
-  # -- How many shards share the 16,384 slots: at least 3, so that a majority of primaries can elect.
+  # -- How many shards share the 16,384 slots: at least 3, so that a majority of primaries can elect. Or 1, with `replicas: 2`:
+  # -- then all pods vote, and clients need no cluster support.
   shards: 3
   # -- Replicas of each shard besides its primary.
   replicas: 1
   # -- Must be true for `replicas: 0`, where the data of a lost pod is missing until the pod comes back.
   acceptNoReplica: false
+  # -- Must be true for one shard with one replica: two nodes have no automatic failover.
+  acceptNoFailover: false
   # -- Milliseconds without contact after which a node counts as failing; then failover begins.
   nodeTimeoutMs: 5000
   # -- lossless (no failover loses an acknowledged write) or async. Empty leaves the mode as it is, which is async in a new cluster.
@@ -44,7 +47,7 @@ cluster:
   # -- Those that hold secrets, such as `user`, go into a Secret instead of the ConfigMap.
   config: {}
 
-# -- Client port of a node; the cluster bus listens 10,000 above it.
+# -- Client port of a node; the cluster bus listens 10,000 above it. The primary port of one shard is 1 above it, the external port 2.
 port: 6379
 
 # Pods notice a changed Secret without a restart. Turning `auth` or `tls` on or off in a running cluster needs a restart of all nodes at once.
@@ -216,12 +219,51 @@ controlPlane:
     limits:
       memory: 512Mi
 
+console:
+  # -- Serve the web console and the JSON API through the control plane's Service. Callers are checked as for gRPC.
+  enabled: true
+  # -- Its port. If the control plane already uses that port, the next one is taken.
+  port: 7080
+  # -- Host names by which browsers reach it, besides localhost, IP addresses, the short names of the Service and `ingress.host`.
+  hosts: []
+  ingress:
+    # -- Create an Ingress for this host name. It needs `controlPlane.tokensSecret`.
+    host: ""
+    # -- Its IngressClass; empty means the default.
+    className: ""
+    # -- A Secret with the certificate for that host. Without TLS, tokens cross the network unencrypted.
+    tlsSecret: ""
+    # -- Its annotations.
+    annotations: {}
+
 service:
   # -- Type of the Service through which clients find the cluster: ClusterIP, NodePort or LoadBalancer. Cluster clients then
-  # -- connect to the addresses that nodes announce, which exist only inside Kubernetes.
+  # -- connect to the addresses that nodes announce, which exist only inside Kubernetes; see `external`. With one shard, it leads to the primary.
   type: ClusterIP
+  # -- Its port on the machines, unless it is a ClusterIP; 0 lets Kubernetes choose.
+  nodePort: 0
   # -- Annotations of that Service.
   annotations: {}
+
+sentinel:
+  # -- With one shard: the port on which the pods answer as Sentinels, and that of the Service whose name ends in -sentinel.
+  port: 26379
+
+external:
+  # -- Give each pod a Service for cluster clients outside Kubernetes. They start at the Service whose name ends in -external.
+  enabled: false
+  # -- Type of these Services: NodePort or LoadBalancer.
+  type: NodePort
+  # -- With NodePort, a multiple of 10. Pod P of shard S gets this port + 10 x S + P, and clients start at this port + 9.
+  nodePortBase: 31000
+  # -- With NodePort, a name or address that leads to the machines; empty means the IPv4 address of each pod's machine.
+  host: ""
+  # -- With LoadBalancer, clients are sent to POD.DOMAIN. The Services have the annotation by which ExternalDNS creates these names.
+  domain: ""
+  # -- Annotations of these Services.
+  annotations: {}
+  # -- With LoadBalancer, the CIDRs that may connect; empty means all.
+  sourceRanges: []
 
 topology:
   # -- Keep pods of one shard on different nodes: required, preferred or none.
@@ -254,6 +296,8 @@ networkPolicy:
   enabled: false
   # -- Who may connect to the client port, as NetworkPolicyPeers; empty means every pod of the namespace.
   clients: []
+  # -- Who may connect to the external port, as NetworkPolicyPeers; empty means everybody.
+  external: []
   # -- Who may connect to the control plane, as NetworkPolicyPeers; empty means nobody from outside.
   operators: []
   # -- Who may read metrics, as NetworkPolicyPeers; empty means Prometheus's pods in any namespace if there is a ServiceMonitor, else nobody.

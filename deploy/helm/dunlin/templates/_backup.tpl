@@ -58,7 +58,7 @@ spec:
         {{- range .args }}
         - {{ . | quote }}
         {{- end }}
-        - --seed={{ include "dunlin.fullname" $root }}.{{ $root.Release.Namespace }}.svc.{{ $root.Values.cluster.domain }}:{{ int $root.Values.port }}
+        - --seed={{ include "dunlin.seedService" $root }}.{{ $root.Release.Namespace }}.svc.{{ $root.Values.cluster.domain }}:{{ int $root.Values.port }}
         - --wait=900
         {{- if $s3.url }}
         {{- with $s3.addressing }}

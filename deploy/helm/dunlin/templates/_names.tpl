@@ -155,6 +155,12 @@ argocd.argoproj.io/sync-options: Prune=false
 - {{ printf "0.0.0.0:%d" (int .Values.controlPlane.port) | quote }}
 - --http-listen
 - "0.0.0.0:{{ include "dunlin.controlHttpPort" . }}"
+{{- if include "dunlin.consolePort" . }}
+- --console-listen
+- "0.0.0.0:{{ include "dunlin.consolePort" . }}"
+- --console-hosts
+- {{ include "dunlin.consoleHosts" . | quote }}
+{{- end }}
 - --log-format
 - {{ .Values.logFormat | default "text" }}
 - --data-dir
@@ -195,6 +201,9 @@ appendonly {{ ternary "yes" "no" (and .Values.persistence.enabled (default false
 appendfsync always
 {{- end }}
 cluster-enabled yes
+{{- if include "dunlin.hasDatabases" . }}
+cluster-databases {{ (.Values.cluster.config).databases | default 16 }}
+{{- end }}
 cluster-config-file nodes.conf
 cluster-node-timeout {{ .Values.cluster.nodeTimeoutMs }}
 # Addresses are those of Services, so they stay, and no client waits for DNS.

@@ -59,7 +59,7 @@ Defaults are repeated here: after `helm upgrade --reuse-values` from an older ch
 
 {{/* The lines of cluster.config that hold secrets, or all the others. */}}
 {{- define "dunlin.directives" -}}
-{{- $secrets := list "requirepass" "masterauth" "primaryauth" "user" "rename-command" "tls-key-file-pass" "tls-client-key-file-pass" -}}
+{{- $secrets := list "requirepass" "masterauth" "primaryauth" "user" "rename-command" "sentinel-password" "tls-key-file-pass" "tls-client-key-file-pass" -}}
 {{- range $directive, $value := .root.Values.cluster.config }}
 {{- if eq (has $directive $secrets) $.secret }}
 {{- range (kindIs "slice" $value | ternary $value (list $value)) }}

@@ -25,6 +25,11 @@ spec:
   dnsNames:
     # A list of the pods' names would lack those of a shard that is still being drained.
     - "*.{{ .Release.Namespace }}.svc.{{ .Values.cluster.domain }}"
+    {{- if eq (include "dunlin.externalType" .) "LoadBalancer" }}
+    - "*.{{ .Values.external.domain }}"
+    {{- else if include "dunlin.externalType" . }}
+    - {{ .Values.external.host | quote }}
+    {{- end }}
     {{- range list (include "dunlin.fullname" .) (include "dunlin.controlName" .) }}
     - {{ . }}
     - {{ . }}.{{ $.Release.Namespace }}

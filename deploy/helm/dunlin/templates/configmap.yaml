@@ -1,6 +1,7 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 {{- include "dunlin.validate" . -}}
 {{- include "dunlin.validateSecurity" . -}}
+{{- include "dunlin.validatePorts" . -}}
 {{- if not (include "dunlin.auth" .) }}
 # WARNING: the chart gives this cluster no password. To have one, set auth.existingSecret.
 {{- end }}
@@ -13,6 +14,9 @@ metadata:
     {{- include "dunlin.labels" . | nindent 4 }}
   annotations:
     dunlin.io/security: {{ include "dunlin.security" . }}
+    {{- if include "dunlin.hasDatabases" . }}
+    dunlin.io/databases: "yes"
+    {{- end }}
     {{- include "dunlin.keep" . | trim | nindent 4 }}
 data:
   redis.conf: |

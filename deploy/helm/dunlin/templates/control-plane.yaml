@@ -46,6 +46,10 @@ spec:
               containerPort: {{ .Values.controlPlane.port }}
             - name: http
               containerPort: {{ include "dunlin.controlHttpPort" . }}
+            {{- with include "dunlin.consolePort" . }}
+            - name: console
+              containerPort: {{ . }}
+            {{- end }}
           # Kubernetes's gRPC probes cannot use TLS.
           startupProbe:
             {{- include "dunlin.probe" (dict "check" "live") | nindent 12 }}

@@ -33,6 +33,10 @@ spec:
           port: redis
         - protocol: TCP
           port: bus
+        {{- if include "dunlin.oneShard" . }}
+        - protocol: TCP
+          port: primary
+        {{- end }}
     - from:
         {{- if .Values.networkPolicy.clients }}
         {{- toYaml .Values.networkPolicy.clients | nindent 8 }}
@@ -42,6 +46,21 @@ spec:
       ports:
         - protocol: TCP
           port: redis
+        {{- if include "dunlin.oneShard" . }}
+        - protocol: TCP
+          port: primary
+        - protocol: TCP
+          port: sentinel
+        {{- end }}
+    {{- if include "dunlin.externalType" . }}
+    - ports:
+        - protocol: TCP
+          port: external
+      {{- with .Values.networkPolicy.external }}
+      from:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- end }}
     {{- with $monitors }}
     - from:
         {{- toYaml . | nindent 8 }}
@@ -72,6 +91,10 @@ spec:
       ports:
         - protocol: TCP
           port: grpc
+        {{- if include "dunlin.consolePort" $ }}
+        - protocol: TCP
+          port: console
+        {{- end }}
     {{- end }}
     {{- with $monitors }}
     - from:

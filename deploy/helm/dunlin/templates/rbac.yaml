@@ -38,8 +38,10 @@ rules:
 {{- $name := printf "%s-shard-%d" $fullname $shard }}
 {{- $pods := list }}
 {{- $claims := list }}
+{{- $external := list }}
 {{- range $number := until 6 }}
 {{- $pods = append $pods (printf "%s-%d" $name $number) }}
+{{- $external = append $external (printf "%s-%d-external" $name $number) }}
 {{- $claims = append $claims (printf "data-%s-%d" $name $number) }}
 {{- end }}
 ---
@@ -74,7 +76,7 @@ rules:
   # claims are patched when they are to grow.
   - apiGroups: [""]
     resources: [services]
-    resourceNames: {{ toJson $pods }}
+    resourceNames: {{ concat $pods $external | toJson }}
     verbs: [get, patch, delete]
   - apiGroups: [""]
     resources: [persistentvolumeclaims]

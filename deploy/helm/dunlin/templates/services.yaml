@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-# Clients connect here first, then to the addresses that nodes announce.
+# Clients connect here first, then to the addresses that nodes announce. With one shard they stay: every pod leads to the primary.
 apiVersion: v1
 kind: Service
 metadata:
@@ -19,7 +19,29 @@ spec:
   ports:
     - name: redis
       port: {{ .Values.port }}
-      targetPort: redis
+      targetPort: {{ include "dunlin.oneShard" . | empty | ternary "redis" "primary" }}
+      {{- if and .Values.service.nodePort (ne .Values.service.type "ClusterIP") }}
+      nodePort: {{ .Values.service.nodePort }}
+      {{- end }}
+{{- if include "dunlin.oneShard" . }}
+---
+# Sentinels name addresses inside Kubernetes, so this Service does not follow service.type.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "dunlin.fullname" . }}-sentinel
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "dunlin.labels" . | nindent 4 }}
+spec:
+  selector:
+    {{- include "dunlin.selector" . | nindent 4 }}
+    app.kubernetes.io/component: node
+  ports:
+    - name: sentinel
+      port: {{ include "dunlin.sentinelPort" . }}
+      targetPort: sentinel
+{{- end }}
 ---
 # StatefulSets need a headless Service; clients can use it to look up all pods.
 apiVersion: v1
@@ -79,6 +101,11 @@ spec:
     - name: bus
       port: {{ add .Values.port 10000 }}
       targetPort: bus
+    {{- range $use, $port := omit (include "dunlin.furtherPorts" . | fromJson) "external" }}
+    - name: {{ $use }}
+      port: {{ int $port }}
+      targetPort: {{ $use }}
+    {{- end }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -100,4 +127,10 @@ spec:
       port: {{ .Values.controlPlane.port }}
       targetPort: grpc
       appProtocol: {{ if (.Values.tls).enabled }}tls{{ else }}kubernetes.io/h2c{{ end }}
+    {{- if include "dunlin.consolePort" . }}
+    - name: console
+      port: {{ include "dunlin.consolePort" . }}
+      targetPort: console
+      appProtocol: {{ if (.Values.tls).enabled }}https{{ else }}http{{ end }}
+    {{- end }}
 {{- end }}

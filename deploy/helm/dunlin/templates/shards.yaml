@@ -92,6 +92,9 @@ spec:
             {{- include "dunlin.java" (dict "heapMiB" (include "dunlin.heapMiB" .) "directMiB" (include "dunlin.directMiB" .) "options" .Values.jvmOptions) | nindent 12 }}
           args:
             {{- include "dunlin.nodeArgs" . | nindent 12 }}
+            {{- with include "dunlin.portArgs" (dict "root" . "shard" $shard) | trim }}
+            {{- . | nindent 12 }}
+            {{- end }}
           env:
             - name: POD_NAME
               valueFrom:
@@ -108,6 +111,16 @@ spec:
                 fieldRef:
                   fieldPath: metadata.labels['topology.kubernetes.io/zone']
             {{- end }}
+            {{- if eq (include "dunlin.externalType" .) "NodePort" }}
+            - name: MACHINE_IP
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.hostIP
+            - name: POD_INDEX
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+            {{- end }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -118,6 +131,10 @@ spec:
               containerPort: {{ add .Values.port 10000 }}
             - name: http
               containerPort: {{ include "dunlin.httpPort" . }}
+            {{- range $use, $port := include "dunlin.furtherPorts" . | fromJson }}
+            - name: {{ $use }}
+              containerPort: {{ int $port }}
+            {{- end }}
           # A node is live as long as its loop runs, even while it loads data. The limit is generous for a start on a busy machine.
           startupProbe:
             {{- include "dunlin.probe" (dict "check" "live") | nindent 12 }}

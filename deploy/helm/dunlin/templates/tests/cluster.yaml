@@ -24,7 +24,7 @@ spec:
         {{- include "dunlin.java" (dict "heapMiB" 64 "options" (list "-XX:+UseSerialGC" "-XX:TieredStopAtLevel=1")) | nindent 8 }}
       args:
         - dev.dunlin.deploy.ClusterCheck
-        - {{ printf "%s.%s.svc.%s:%d" (include "dunlin.fullname" .) .Release.Namespace .Values.cluster.domain (int .Values.port) | quote }}
+        - {{ printf "%s.%s.svc.%s:%d" (include "dunlin.seedService" .) .Release.Namespace .Values.cluster.domain (int .Values.port) | quote }}
         # Helm itself gives up after 5 minutes.
         - "240"
         {{- with include "dunlin.loginArgs" . | trim }}

@@ -4,6 +4,7 @@ package dev.dunlin.chaos;
 import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.cluster.Durability;
 import dev.dunlin.chaos.cluster.HarnessException;
+import dev.dunlin.chaos.cluster.ServerKind;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.chaos.kubernetes.KubernetesTarget;
 import dev.dunlin.chaos.report.Report;
@@ -132,10 +133,17 @@ public final class ChaosRun implements Callable<Integer> {
     private long nodeTimeoutMs = 1000;
 
     @Option(
+            names = "--shards",
+            paramLabel = "N",
+            description =
+                    "3, or 1: all nodes vote, and clients use the primary port of any node. Default: 3.")
+    private int shards = 3;
+
+    @Option(
             names = "--replicas",
             paramLabel = "N",
-            description = "Replicas of each of the three primaries. Default: 1.")
-    private int replicas = 1;
+            description = "Replicas of each primary. Default: 1, or 2 with --shards 1.")
+    private @Nullable Integer replicas;
 
     @Option(
             names = "--durability",
@@ -233,7 +241,7 @@ public final class ChaosRun implements Callable<Integer> {
         options.requireBetween(
                 "--runs-per-cluster", Objects.requireNonNullElse(runsPerCluster, 1), 1, REPEAT_MAX);
         options.requireBetween("--node-timeout", nodeTimeoutMs, 200, 60_000);
-        options.requireBetween("--replicas", replicas, 1, 5);
+        requireTopology();
         if (!scenarios.isEmpty() && mix.isGiven()) {
             throw options.usage(
                     "a scenario has its own traffic and fault; leave out --scenario, or --workload, --minutes and --faults");
@@ -246,8 +254,36 @@ public final class ChaosRun implements Callable<Integer> {
                 nemeses.stream().noneMatch(name -> Scenarios.ofNemesis(name).isEmpty());
         boolean mixed =
                 scenarios.isEmpty()
-                        && (strict || mix.isGiven() || target != null || !onlyScenarioFaults);
+                        && (strict
+                                || shards == 1
+                                || mix.isGiven()
+                                || target != null
+                                || !onlyScenarioFaults);
         return ExitCode.of(mixed ? runMix() : runScenarios());
+    }
+
+    private int replicasMin() {
+        return shards == 1 ? 2 : 1;
+    }
+
+    private int replicas() {
+        return Objects.requireNonNullElse(replicas, replicasMin());
+    }
+
+    private void requireTopology() {
+        if (shards != 1 && shards != 3) {
+            throw options.usage("--shards must be 1 or 3");
+        }
+        options.requireBetween("--replicas", replicas(), replicasMin(), 5);
+        if (shards == 1
+                && (!scenarios.isEmpty()
+                        || !beside.isEmpty()
+                        || KubernetesTarget.NAME.equals(target != null ? target : environment)
+                        || options.servers("dunlin").stream()
+                                .anyMatch(server -> server.kind() == ServerKind.REDIS))) {
+            throw options.usage(
+                    "--shards 1 runs a mix on Dunlin nodes; leave out --scenario, --beside, --server redis and --target kubernetes");
+        }
     }
 
     private Durability durability() {
@@ -297,7 +333,7 @@ public final class ChaosRun implements Callable<Integer> {
                 new MixRounds(
                         wanted,
                         where,
-                        new ClusterSettings(3, replicas, nodeTimeoutMs, all)
+                        new ClusterSettings(shards, replicas(), nodeTimeoutMs, all)
                                 .withDurability(durability()),
                         report,
                         server -> replay(server, where));
@@ -316,7 +352,8 @@ public final class ChaosRun implements Callable<Integer> {
         Map<String, String> all = strict ? durableDirectives() : new LinkedHashMap<>();
         all.putAll(directives);
         var settings =
-                new ClusterSettings(3, replicas, nodeTimeoutMs, all).withDurability(durability());
+                new ClusterSettings(shards, replicas(), nodeTimeoutMs, all)
+                        .withDurability(durability());
         var report = new Report(options.out(), out, seed, SCENARIO_COLUMNS);
         report.start(servers, where, settings);
         boolean complete = true;
@@ -366,7 +403,8 @@ public final class ChaosRun implements Callable<Integer> {
                 new StringBuilder(
                         "bin/dev chaos --target " + where + ServerOptions.optionFor(server));
         command.append(nodeTimeoutMs == 1000 ? "" : " --node-timeout " + nodeTimeoutMs);
-        command.append(replicas == 1 ? "" : " --replicas " + replicas);
+        command.append(shards == 3 ? "" : " --shards " + shards);
+        command.append(replicas() == replicasMin() ? "" : " --replicas " + replicas());
         Durability mode = durability().on(server.kind());
         command.append(mode.isStrict() ? " --durability " + mode.word() : "");
         directives.forEach((name, value) ->

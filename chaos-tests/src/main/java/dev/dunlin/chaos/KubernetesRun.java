@@ -83,6 +83,20 @@ final class KubernetesRun implements Callable<Integer> {
     private boolean secure;
 
     @Option(
+            names = "--one-shard",
+            description =
+                    "Install one shard with two replicas. After each step, a client without cluster support writes through the Service. Needs --client-prefix and redis-cli.")
+    private boolean oneShard;
+
+    @Option(
+            names = "--outside",
+            paramLabel = "ADDRESS",
+            defaultValue = "",
+            description =
+                    "Install with external.enabled. The clients run on this computer, and start at the NodePort of the machine with this address.")
+    private String outside = "";
+
+    @Option(
             names = "--client-prefix",
             paramLabel = "COMMAND",
             defaultValue = "",
@@ -234,6 +248,12 @@ final class KubernetesRun implements Callable<Integer> {
         if (secure && clientPrefix.isBlank()) {
             throw usage("--secure needs --client-prefix");
         }
+        if (oneShard && (secure || clientPrefix.isBlank())) {
+            throw usage("--one-shard needs --client-prefix, and does not go with --secure");
+        }
+        if (!outside.isEmpty() && !clientPrefix.isBlank()) {
+            throw usage("--outside runs the clients on this computer, without --client-prefix");
+        }
         if (archive.isEmpty() != load.isEmpty()) {
             throw usage("--archive and --load belong together");
         }
@@ -309,6 +329,8 @@ final class KubernetesRun implements Callable<Integer> {
                 newImage,
                 List.copyOf(helmOptions),
                 secure,
+                oneShard,
+                outside,
                 clientPrefix.isBlank() ? List.of() : List.of(clientPrefix.strip().split("\\s+")),
                 clientImage,
                 clientTimeoutSeconds,

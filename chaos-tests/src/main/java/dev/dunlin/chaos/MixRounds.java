@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /// Runs a [Mix] round by round, stops at the first round that fails, and shrinks its schedule.
 final class MixRounds {
@@ -61,6 +62,7 @@ final class MixRounds {
                 mix.types().stream()
                         .filter(type -> AllTargets.capabilities(target).containsAll(type.needs()))
                         .filter(type -> type.isAllowedIn(plain.options().durability()))
+                        .filter(type -> !(plain.isOneShard() && type.needsTwoShards()))
                         .toList();
         ClusterSettings withDisks = needs(Capability.DISK) ? plain.withDisks(DISK_BYTES) : plain;
         settings = needs(Capability.CLOCK) ? withDisks.withFakeClock() : withDisks;
@@ -70,24 +72,15 @@ final class MixRounds {
             throws IOException {
         report.start(servers, target, settings);
         Porcupine.obstacle().ifPresent(reason -> report.notRun("Porcupine: " + reason));
-        List<String> missing =
-                mix.types().stream()
-                        .filter(type -> !AllTargets.capabilities(target).containsAll(type.needs()))
-                        .map(FaultType::name)
-                        .toList();
-        if (!missing.isEmpty()) {
-            report.notRun(target + " cannot do here: " + String.join(", ", missing));
-        }
-        List<String> excluded =
-                mix.types().stream()
-                        .filter(type -> !type.isAllowedIn(settings.options().durability()))
-                        .map(FaultType::name)
-                        .toList();
-        if (!excluded.isEmpty()) {
-            report.notRun(
-                    "lossless mode does not cover old copies of files: "
-                            + String.join(", ", excluded));
-        }
+        notRun(
+                target + " cannot do here",
+                type -> !AllTargets.capabilities(target).containsAll(type.needs()));
+        notRun(
+                "lossless mode does not cover old copies of files",
+                type -> !type.isAllowedIn(settings.options().durability()));
+        notRun(
+                "one shard has no other to migrate slots to",
+                type -> settings.isOneShard() && type.needsTwoShards());
         boolean eachNameRuns =
                 mix.faultNames().stream()
                         .allMatch(name ->
@@ -123,6 +116,13 @@ final class MixRounds {
             }
         }
         return report.end(Verdict.PASS);
+    }
+
+    private void notRun(String reason, Predicate<FaultType> isLeftOut) {
+        List<String> names = mix.types().stream().filter(isLeftOut).map(FaultType::name).toList();
+        if (!names.isEmpty()) {
+            report.notRun(reason + ": " + String.join(", ", names));
+        }
     }
 
     /// Each attempt gets a new cluster. It counts as failing if it has the same verdict.

@@ -19,6 +19,7 @@ class DurabilityOptionTest {
         "none, --repeat=1, unknown durability",
         "async-strict, --scenario=kill-primary, leave out --scenario",
         "lossless, --target=kubernetes, needs the target",
+        "lossless, --shards=2, must be 1 or 3",
         "async-wait, --directive=appendfsync=no, appendfsync=always"
     })
     void givenAMistake_whenStarted_thenItIsAUsageError(String mode, String other, String message) {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane;
 
+import dev.dunlin.controlplane.console.ConsoleOptions;
+import dev.dunlin.controlplane.console.ConsoleServer;
+import dev.dunlin.controlplane.console.JsonGateway;
 import dev.dunlin.controlplane.events.EventLog;
 import dev.dunlin.controlplane.events.EventRecorder;
 import dev.dunlin.controlplane.grpc.AccessInterceptor;
@@ -8,6 +11,7 @@ import dev.dunlin.controlplane.grpc.CallMetrics;
 import dev.dunlin.controlplane.grpc.CheckService;
 import dev.dunlin.controlplane.grpc.ClusterService;
 import dev.dunlin.controlplane.grpc.ConfigurationService;
+import dev.dunlin.controlplane.grpc.ConsoleService;
 import dev.dunlin.controlplane.grpc.DurabilityService;
 import dev.dunlin.controlplane.grpc.EventService;
 import dev.dunlin.controlplane.grpc.FailoverService;
@@ -52,6 +56,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -80,6 +85,7 @@ public final class ControlPlane implements AutoCloseable {
     private final Optional<PendingConnections> pendingConnections;
     private final ClusterPoller poller;
     private @Nullable HttpPages pages;
+    private volatile @Nullable ConsoleServer console;
     private volatile boolean ready;
 
     /// What is needed to keep a cluster in its wanted state: the layout, and the platform that runs
@@ -93,6 +99,7 @@ public final class ControlPlane implements AutoCloseable {
             GrpcListener listener,
             Renewals renewals,
             @Nullable InetSocketAddress httpAddress,
+            @Nullable ConsoleOptions consoleOptions,
             Optional<DesiredState> desiredState,
             boolean polls)
             throws IOException {
@@ -161,7 +168,20 @@ public final class ControlPlane implements AutoCloseable {
                         health.getHealthService(),
                         ProtoReflectionServiceV1.newInstance());
         ServerBuilder<?> builder = listener.builder();
-        services.stream().map(access::guard).forEach(builder::addService);
+        var guarded = new ArrayList<>(services.stream().map(access::guard).toList());
+        if (consoleOptions != null) {
+            guarded.add(
+                    access.guard(
+                            new ConsoleService(
+                                    changes,
+                                    runner,
+                                    poller,
+                                    () -> reconciler.map(Reconciler::status).orElse(""),
+                                    client,
+                                    this::consolePort)));
+        }
+        guarded.forEach(builder::addService);
+        CallMetrics callMetrics = null;
         if (httpAddress != null) {
             var registry = new PrometheusRegistry();
             pages = new HttpPages(httpAddress, registry, () -> ready);
@@ -169,10 +189,19 @@ public final class ControlPlane implements AutoCloseable {
             ClusterMetrics.register(gauges, poller);
             WorkflowMetrics.register(gauges, runner);
             SecretMetrics.register(gauges, renewals, listener.tls(), credentials.tls());
-            builder.addStreamTracerFactory(new CallMetrics(registry));
+            callMetrics = new CallMetrics(registry);
+            builder.addStreamTracerFactory(callMetrics);
         }
         server = builder.executor(calls).maxInboundMessageSize(MESSAGE_BYTES_MAX).build();
         runner.resume();
+        if (consoleOptions != null) {
+            console =
+                    new ConsoleServer(
+                            consoleOptions,
+                            pendingConnections.orElseThrow(),
+                            listener.tls(),
+                            new JsonGateway(guarded, calls, callMetrics));
+        }
         server.start();
         if (polls) {
             poller.start();
@@ -196,6 +225,7 @@ public final class ControlPlane implements AutoCloseable {
                     GrpcListener.of(options, renewals),
                     renewals,
                     options.httpListen(),
+                    options.console(),
                     desiredState,
                     true);
         } catch (IOException e) {
@@ -217,6 +247,7 @@ public final class ControlPlane implements AutoCloseable {
                     GrpcListener.inProcess(name),
                     renewals,
                     null,
+                    null,
                     Optional.empty(),
                     false);
         } catch (IOException e) {
@@ -230,6 +261,12 @@ public final class ControlPlane implements AutoCloseable {
         return server.getPort();
     }
 
+    /// {@return the port of the console, 0 without one}
+    public int consolePort() {
+        ConsoleServer served = console;
+        return served == null ? 0 : served.port();
+    }
+
     /// Waits until it is closed.
     public void awaitTermination() throws InterruptedException {
         server.awaitTermination();
@@ -240,6 +277,7 @@ public final class ControlPlane implements AutoCloseable {
     public void close() {
         ready = false;
         health.enterTerminalState();
+        Optional.ofNullable(console).ifPresent(ConsoleServer::close);
         poller.close();
         reconciler.ifPresent(Reconciler::close);
         runner.close();

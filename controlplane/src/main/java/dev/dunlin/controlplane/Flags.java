@@ -116,6 +116,20 @@ final class Flags {
     @Nullable String httpListen;
 
     @Option(
+            names = "--console-listen",
+            paramLabel = "HOST:PORT",
+            description =
+                    "Address of the web console and the JSON API. Tokens and TLS are those of gRPC. Default: no console.")
+    @Nullable String consoleListen;
+
+    @Option(
+            names = "--console-hosts",
+            paramLabel = "NAME,...",
+            description =
+                    "Host names by which browsers reach the console, besides localhost and IP addresses.")
+    @Nullable String consoleHosts;
+
+    @Option(
             names = "--log-format",
             paramLabel = "FORMAT",
             description = "text (default) or json. $DUNLIN_LOG_LEVEL sets the level.")
@@ -125,7 +139,7 @@ final class Flags {
             names = "--ensure-shards",
             paramLabel = "N",
             description = {
-                "Create a cluster of N shards, at least 3, and keep it at that size.",
+                "Create a cluster of N shards, 1 or at least 3, and keep it at that size.",
                 "--seeds must then list every node, shard by shard. Unlisted nodes are drained and removed from the cluster."
             })
     @Nullable Integer shards;

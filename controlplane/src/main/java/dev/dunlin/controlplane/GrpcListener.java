@@ -73,7 +73,12 @@ record GrpcListener(
                         options.anonymousRole(),
                         options.wantsCertificates(),
                         options.login().hasSecret());
-        if (!options.listen().getAddress().isLoopbackAddress()) {
+        if (options.console() != null && options.console().listen().isUnresolved()) {
+            throw new IOException("the host of --console-listen cannot be resolved");
+        }
+        if (!options.listen().getAddress().isLoopbackAddress()
+                || (options.console() != null
+                        && !options.console().listen().getAddress().isLoopbackAddress())) {
             warn(options, rules);
         }
         var pendingConnections = new PendingConnections(builder);

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane;
 
 import dev.dunlin.clusterbus.tls.TlsFiles;
 import dev.dunlin.controlplane.access.Role;
+import dev.dunlin.controlplane.console.ConsoleOptions;
 import dev.dunlin.controlplane.reconcile.Layout;
 import dev.dunlin.controlplane.secrets.NodeLogin;
 import dev.dunlin.controlplane.topology.Durability;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///     Kubernetes
 /// @param tls of the gRPC port, null for none
 /// @param anonymousRole null when it follows from the other options
+/// @param console null for no console
 /// @param logFormat `text` or `json`
 public record Options(
         InetSocketAddress listen,
@@ -34,6 +36,7 @@ public record Options(
         @Nullable Path tokenFile,
         @Nullable Role anonymousRole,
         @Nullable InetSocketAddress httpListen,
+        @Nullable ConsoleOptions console,
         String logFormat) {
     private static final int PORT_MAX = 0xffff;
 
@@ -48,6 +51,7 @@ public record Options(
         together("--node-tls-cert", flags.nodeTlsCert, "--node-tls-key", flags.nodeTlsKey);
         needs("--kubernetes", flags.kubernetes, "--ensure-shards", flags.shards);
         needs("--ensure-durability", flags.durability, "--ensure-shards", flags.shards);
+        needs("--console-hosts", flags.consoleHosts, "--console-listen", flags.consoleListen);
         needs("--tls-client-ca", flags.tlsClientCa, "--tls-cert", flags.tlsCert);
         needs("--node-tls-cert", flags.nodeTlsCert, "--node-tls-ca", flags.nodeTlsCa);
         List<HostPort> seeds = seeds(flags.seeds);
@@ -71,6 +75,11 @@ public record Options(
                 flags.tokenFile,
                 anonymousRole(flags),
                 flags.httpListen == null ? null : address("--http-listen", flags.httpListen),
+                flags.consoleListen == null
+                        ? null
+                        : ConsoleOptions.of(
+                                address("--console-listen", flags.consoleListen),
+                                flags.consoleHosts),
                 logFormat(flags.logFormat));
     }
 

@@ -367,6 +367,7 @@ class ChartTest {
                         "networkPolicy.monitors",
                         "controlPlane.tokensSecret",
                         "controlPlane.tokensKey",
+                        "console",
                         "memory.directMiB",
                         "controlPlane.kubernetes",
                         "controlPlane.serviceAccountName")) {

@@ -61,6 +61,7 @@ class ImageIT {
                         .set("port", port)
                         .set("probes.port", httpPort)
                         .set("controlPlane.port", controlPort)
+                        .set("console.port", Ports.free())
                         // The machine may be busy with other things.
                         .set("cluster.nodeTimeoutMs", 10_000);
         chart = Chart.strict(helm.call());

@@ -326,6 +326,8 @@ class ArchitectureTest {
                     "persistence.SaveTries",
                     "persistence.aof.GroupCommit",
                     "persistence.aof.HistoryTrack",
+                    "relay.PrimaryRoute",
+                    "sentinel.SentinelView",
                     "replication.DataAge",
                     "replication.Failover",
                     "replication.OlderPrimaryCheck",

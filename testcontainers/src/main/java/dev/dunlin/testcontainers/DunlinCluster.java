@@ -223,7 +223,7 @@ public final class DunlinCluster implements Startable {
             return this;
         }
 
-        /// Sets the number of shards, from 3 to 20.
+        /// Sets the number of shards: from 3 to 20, or 1 with at least two replicas.
         public Builder shards(int count) {
             shards = count;
             return this;

@@ -146,7 +146,10 @@ public final class DunlinNode {
                 member.bus()
                         .configure(
                                 BusSettings.engine(
-                                        own.settings(), place.busPort(), ReservedPort.HOST));
+                                        own.settings(),
+                                        place.busPort(),
+                                        ReservedPort.HOST,
+                                        member.view().me().endpoints().relayKey()));
             }
             return true;
         });

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The steps of a trial, in their order. Each leaves the cluster as it found it: three shards with one replica each.
+/// The steps of a trial, in their order. Each leaves the cluster as it found it: three shards with one replica each, or one with two.
 final class Steps {
     static final String INSTALL = "install";
 
@@ -29,7 +29,7 @@ final class Steps {
                     Step.possible("pod", "delete a primary's pod", true, Steps::deletePrimary),
                     Step.possible("restart", "restart all StatefulSets", true, Steps::restart),
                     Step.possible("scale", "more shards and back", true, Steps::scale),
-                    Step.possible("replicas", "replicas 1 -> 2 -> 1", false, Steps::replicas),
+                    Step.possible("replicas", "one more replica and back", false, Steps::replicas),
                     Step.possible("settings", "changed settings", false, Steps::settings),
                     new Step(
                             "image",
@@ -87,14 +87,14 @@ final class Steps {
     }
 
     private static Bar scale(Trial trial) {
-        trial.resize(trial.settings().shardsMax(), 1);
-        trial.resize(3, 1);
+        trial.resize(trial.settings().shardsMax(), trial.usual().replicas());
+        trial.resize(trial.usual().shards(), trial.usual().replicas());
         return trial.planned();
     }
 
     private static Bar replicas(Trial trial) {
-        trial.resize(3, 2);
-        trial.resize(3, 1);
+        trial.resize(trial.usual().shards(), trial.usual().replicas() + 1);
+        trial.resize(trial.usual().shards(), trial.usual().replicas());
         return trial.planned();
     }
 
@@ -158,10 +158,10 @@ final class Steps {
     private static Bar withoutControlPlane(Trial trial) {
         List<Runnable> changes =
                 List.of(
-                        () -> trial.resize(4, 1),
+                        () -> trial.resize(4, trial.usual().replicas()),
                         () -> restart(trial),
                         () -> deletePrimary(trial),
-                        () -> trial.resize(3, 1));
+                        () -> trial.resize(trial.usual().shards(), trial.usual().replicas()));
         for (Runnable change : changes) {
             try (var _ = new ControlPlaneKiller(trial)) {
                 change.run();

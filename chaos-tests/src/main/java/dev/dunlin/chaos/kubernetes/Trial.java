@@ -42,6 +42,10 @@ final class Trial implements AutoCloseable {
     static final String CHARTS_SECRET = RELEASE + "-dunlin-auth";
 
     private static final int PORT = 6379;
+
+    /// Where clients outside start, with the chart's default ports.
+    private static final int NODE_PORT = 31_009;
+
     private static final Duration POLL = Duration.ofSeconds(1);
 
     /// How long the cluster must look the same before it counts as settled.
@@ -56,10 +60,12 @@ final class Trial implements AutoCloseable {
     private final LoginFiles login;
     private final RedisCli cli;
     private final String host;
+    private final int port;
+    private final ClusterWish usual;
     private final SplittableRandom random;
     private final Map<String, String> values = new LinkedHashMap<>();
     private final Deque<Runnable> repairs = new ArrayDeque<>();
-    private ClusterWish wish = new ClusterWish(3, 1);
+    private ClusterWish wish;
     private String lastMissing = "";
 
     /// The chart's values below `cluster`, as installed.
@@ -77,11 +83,24 @@ final class Trial implements AutoCloseable {
         if (!settings.image().isEmpty()) {
             setImage(settings.image());
         }
-        host = "%s-dunlin.%s.svc.cluster.local".formatted(RELEASE, settings.namespace());
+        usual = settings.oneShard() ? new ClusterWish(1, 2) : new ClusterWish(3, 1);
+        wish = usual;
+        if (settings.oneShard()) {
+            values.putAll(Map.of("cluster.shards", "1", "cluster.replicas", "2"));
+        }
+        boolean outside = !settings.outside().isEmpty();
+        if (outside) {
+            values.put("external.enabled", "true");
+        }
+        host =
+                outside
+                        ? settings.outside()
+                        : service(settings, settings.oneShard() ? "-nodes" : "");
+        port = outside ? NODE_PORT : PORT;
         login = LoginFiles.create(settings.folder());
         cli = new RedisCli(settings.clientPrefix(), settings.namespace(), login);
         ClientPlace here = Clients.here(settings.clientPrefix(), settings.folder(), login.folder());
-        boolean inPods = settings.clientPrefix().isEmpty();
+        boolean inPods = settings.clientPrefix().isEmpty() && !outside;
         if (!inPods) {
             here.open();
         }
@@ -98,7 +117,7 @@ final class Trial implements AutoCloseable {
                 Clients.at(
                         place,
                         host,
-                        PORT,
+                        port,
                         settings.clientTimeoutSeconds(),
                         settings.folder(),
                         this::tellGap);
@@ -109,6 +128,45 @@ final class Trial implements AutoCloseable {
                         settings.folder().resolve("port-forward.log"),
                         login,
                         settings.secure() ? cli : null);
+    }
+
+    private static String service(TrialSettings settings, String suffix) {
+        return "%s-dunlin%s.%s.svc.cluster.local".formatted(RELEASE, suffix, settings.namespace());
+    }
+
+    /// {@return the size with which the cluster was installed}
+    ClusterWish usual() {
+        return usual;
+    }
+
+    /// Waits until a client without cluster support writes keys of two slots through the Service of a one-shard cluster.
+    private void awaitPrimaryPort() {
+        List<String> words = new ArrayList<>(settings.clientPrefix());
+        words.addAll(
+                List.of(
+                        "timeout",
+                        "2",
+                        "redis-cli",
+                        "-h",
+                        service(settings, ""),
+                        "MSET",
+                        "trial:a",
+                        "1",
+                        "trial:b",
+                        "2"));
+        Map<String, String> password =
+                login.password().map(text -> Map.of("REDISCLI_AUTH", text)).orElse(Map.of());
+        if (!Cluster.await(
+                settings.deadline(),
+                POLL,
+                () ->
+                        Shell.attempt(Namespace.SHORT, password, words)
+                                .output()
+                                .strip()
+                                .equals("OK"))) {
+            throw new Unsettled("the Service does not lead to the primary");
+        }
+        tell("the Service leads to the primary");
     }
 
     TrialSettings settings() {
@@ -255,6 +313,9 @@ final class Trial implements AutoCloseable {
                 sinceNs = nowNs;
                 before = now;
             } else if (nowNs - sinceNs >= QUIET.toNanos()) {
+                if (wish.shards() == 1) {
+                    awaitPrimaryPort();
+                }
                 return;
             }
             if (nowNs > deadlineNs) {
@@ -318,6 +379,9 @@ final class Trial implements AutoCloseable {
                     silent.stream().map(ClientProgram::name).toList() + " cannot write again");
         }
         tell("all clients write");
+        if (wish.shards() == 1) {
+            awaitPrimaryPort();
+        }
     }
 
     /// Fails the step when a node does not have a setting that was asked for.
@@ -335,7 +399,7 @@ final class Trial implements AutoCloseable {
     long filler(String order) {
         List<String> words = new ArrayList<>(place.java(LettuceFiller.class));
         words.addAll(
-                List.of(host, Integer.toString(PORT), order, Integer.toString(settings.keys())));
+                List.of(host, Integer.toString(port), order, Integer.toString(settings.keys())));
         return Long.parseLong(Shell.run(settings.deadline(), Map.of(), words).strip());
     }
 

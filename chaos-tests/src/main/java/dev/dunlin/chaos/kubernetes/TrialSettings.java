@@ -13,6 +13,8 @@ import java.util.List;
 /// @param newImage      image to upgrade to; empty when there is none
 /// @param helmOptions   further options for helm, such as `--set=...`
 /// @param secure        whether the cluster gets TLS, users, a password and tokens from a Secret
+/// @param oneShard      whether the cluster starts with one shard and two replicas
+/// @param outside       address of a machine, through whose NodePorts the clients connect; empty when they run inside
 /// @param clientPrefix  command that runs a program inside the cluster's network; empty when clients run in pods
 /// @param clientImage   image with Python for the pod of a client; empty when there are no such pods
 /// @param clientTimeoutSeconds how long clients wait for a reply; 0 for the default of their libraries
@@ -35,6 +37,8 @@ public record TrialSettings(
         String newImage,
         List<String> helmOptions,
         boolean secure,
+        boolean oneShard,
+        String outside,
         List<String> clientPrefix,
         String clientImage,
         int clientTimeoutSeconds,

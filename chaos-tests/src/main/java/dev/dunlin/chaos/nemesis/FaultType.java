@@ -25,6 +25,11 @@ public record FaultType(
         return !mode.isStrict() || !name.startsWith("restart-old-");
     }
 
+    /// {@return whether it migrates slots between the shards that the cluster was formed with}
+    public boolean needsTwoShards() {
+        return name.equals("migrate-slots") || name.equals("kill-control-plane");
+    }
+
     /// {@return whether it starts several JVMs, so that a plan uses it less often}
     boolean isCostly() {
         return needs.contains(Capability.LOCAL_TOOLS);

@@ -8,14 +8,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
 
 /// A client of one slot that learns from redirections and failures where to send its *next* request. It never sends one twice.
+/// In a cluster with one shard, it uses the primary port of a random node, unless it was redirected.
 ///
 /// Thread: one owner.
 public final class FollowingClient implements KeyClient {
     private final Cluster cluster;
-    private final Function<ChaosNode, JudgedClient> connect;
+    private final Recorder recorder;
+    private final String group;
+    private final Duration timeout;
     private ChaosNode node;
     private JudgedClient client;
 
@@ -23,18 +25,42 @@ public final class FollowingClient implements KeyClient {
     public FollowingClient(
             Cluster cluster, Recorder recorder, ChaosNode first, String group, Duration timeout) {
         this.cluster = cluster;
-        connect = target -> new JudgedClient(cluster, recorder, target, group, timeout);
+        this.recorder = recorder;
+        this.group = group;
+        this.timeout = timeout;
         node = first;
-        client = connect.apply(first);
+        client = connect();
+    }
+
+    private JudgedClient connect() {
+        if (cluster.settings().isOneShard()) {
+            List<ChaosNode> entries = cluster.nodes();
+            Optional<PrimaryPortRoute> route =
+                    PrimaryPortRoute.open(
+                            cluster,
+                            entries.get(ThreadLocalRandom.current().nextInt(entries.size())),
+                            group,
+                            timeout);
+            if (route.isPresent()) {
+                node = route.get().server();
+                return new JudgedClient(cluster, recorder, route.get().socket(), node);
+            }
+        }
+        return connectDirectly();
+    }
+
+    private JudgedClient connectDirectly() {
+        return new JudgedClient(cluster, recorder, node, group, timeout);
     }
 
     @Override
     public Answer send(Request request) {
         Answer answer = client.send(request);
         if (!answer.refusal().isEmpty()) {
-            node = redirection(answer.refusal()).orElseGet(this::next);
+            Optional<ChaosNode> owner = redirection(answer.refusal());
+            node = owner.orElseGet(this::next);
             client.close();
-            client = connect.apply(node);
+            client = owner.isPresent() ? connectDirectly() : connect();
         }
         return answer;
     }

@@ -49,8 +49,17 @@ public final class JudgedClient implements KeyClient {
     public JudgedClient(
             Cluster cluster, Recorder recorder, ChaosNode node, String group, Duration timeout) {
         this(
+                cluster,
                 recorder,
                 new RawRespClient(node.address(), cluster.target().clientAddress(group), timeout),
+                node);
+    }
+
+    /// A client whose `socket` leads to `node`, directly or through a relay.
+    JudgedClient(Cluster cluster, Recorder recorder, RawRespClient socket, ChaosNode node) {
+        this(
+                recorder,
+                socket,
                 node.name(),
                 cluster.settings().options().durability() == Durability.ASYNC_WAIT);
     }

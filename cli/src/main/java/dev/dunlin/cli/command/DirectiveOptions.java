@@ -65,7 +65,7 @@ final class DirectiveOptions {
                     "--set cannot change \"" + Words.printable(name) + "\"",
                     "clusterctl up --help");
         }
-        if (name.matches(".*pass|masterauth|primaryauth|user")) {
+        if (name.matches(".*pass|.*password|masterauth|primaryauth|user")) {
             throw CliException.usage(
                     "--set takes no passwords, because every user of this machine can read command lines",
                     "clusterctl up --password-file FILE, or --set aclfile=/PATH/FILE");

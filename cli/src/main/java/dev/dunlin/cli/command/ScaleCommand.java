@@ -26,6 +26,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Drained nodes leave first, and then those with the highest addresses.",
+            "One shard can grow to several; the plan warns of clients that would then fail.",
             "",
             "Examples:",
             "  clusterctl scale --shards 5 --dry-run",

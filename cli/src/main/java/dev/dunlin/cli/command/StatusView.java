@@ -48,6 +48,21 @@ final class StatusView {
                 .append(" served   ")
                 .append(status.getOpenSlots())
                 .append(" open\n");
+        var endpoints = status.getEndpoints();
+        if (status.hasEndpoints()) {
+            text.append("URLs     ")
+                    .append(Words.printable(String.join("  ", endpoints.getUrlsList())))
+                    .append('\n');
+        }
+        if (endpoints.getSentinelsCount() > 0) {
+            text.append("Sentinel ")
+                    .append(
+                            Words.printable(
+                                    String.join("  ", endpoints.getSentinelsList())
+                                            + "   name "
+                                            + endpoints.getSentinelPrimaryName()))
+                    .append('\n');
+        }
         for (Workflow workflow : status.getRunningList()) {
             text.append("Work     ").append(WorkflowCommand.line(workflow)).append('\n');
         }

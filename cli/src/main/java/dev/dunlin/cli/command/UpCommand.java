@@ -22,8 +22,10 @@ import dev.dunlin.controlplane.v1.Workflow;
 import dev.dunlin.controlplane.v1.WorkflowState;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -45,6 +47,7 @@ import picocli.CommandLine.Option;
             "  clusterctl up                        3 primaries and 3 replicas on ports",
             "                                       7001-7006, the control plane on 7000",
             "  clusterctl up --shards 4 --replicas 2 --port-base 7101",
+            "  clusterctl up --shards 1             failover without a cluster client",
             "  clusterctl up --durability lossless  no failover loses an acknowledged write",
             "  clusterctl up --set maxmemory=1gb --set appendonly=yes",
             "  clusterctl up --in-process           all nodes in one process",
@@ -58,6 +61,7 @@ import picocli.CommandLine.Option;
 final class UpCommand implements Callable<Integer> {
     private static final int SHARDS = 3;
     private static final int REPLICAS = 1;
+    private static final int REPLICAS_OF_ONE_SHARD = 2;
     private static final int PORT_BASE = 7001;
     private static final long NODE_TIMEOUT_MS = 5_000;
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
@@ -69,14 +73,23 @@ final class UpCommand implements Callable<Integer> {
     @Mixin NodeOptions node = new NodeOptions();
     @Mixin PasswordOptions password = new PasswordOptions();
 
-    @Option(names = "--shards", paramLabel = "N", description = "Primaries. Default: 3.")
+    @Option(
+            names = "--shards",
+            paramLabel = "N",
+            description =
+                    "Primaries: 1, or at least 3. One shard also serves clients without cluster support, 1000 above each node's port, and Sentinel clients, 2000 above it. Default: 3.")
     @Nullable Integer shards;
 
     @Option(
             names = "--replicas",
             paramLabel = "N",
-            description = "Replicas of each primary. Default: 1.")
+            description = "Replicas of each primary. Default: 1, but 2 for one shard.")
     @Nullable Integer replicas;
+
+    @Option(
+            names = "--accept-no-failover",
+            description = "Allow one shard with one replica. Two nodes have no automatic failover.")
+    boolean acceptNoFailover;
 
     @Option(
             names = "--port-base",
@@ -159,7 +172,7 @@ final class UpCommand implements Callable<Integer> {
                 }
                 ClusterStatus status = awaitReady(connection);
                 requireDurability(status);
-                report(directory, state, status);
+                report(directory, state, status, ConsoleAddress.of(connection));
             }
             return ExitCode.OK.status();
         }
@@ -201,10 +214,16 @@ final class UpCommand implements Callable<Integer> {
 
     private ClusterState fresh() {
         int base = portBase == null ? PORT_BASE : portBase;
+        int shardCount = shards == null ? SHARDS : shards;
+        int usualReplicas = shardCount == 1 ? REPLICAS_OF_ONE_SHARD : REPLICAS;
+        int replicaCount = replicas == null ? usualReplicas : replicas;
+        if (shardCount == 1) {
+            requireEnoughNodes(replicaCount);
+        }
         ClusterState state =
                 LocalCluster.plan(
-                                shards == null ? SHARDS : shards,
-                                replicas == null ? REPLICAS : replicas,
+                                shardCount,
+                                replicaCount,
                                 base,
                                 controlPort == null ? base - 1 : controlPort,
                                 nodeTimeoutMs == null ? NODE_TIMEOUT_MS : nodeTimeoutMs,
@@ -213,6 +232,19 @@ final class UpCommand implements Callable<Integer> {
         return durability == DurabilityCommand.Mode.lossless
                 ? state.withAppendfsync("always")
                 : state;
+    }
+
+    private void requireEnoughNodes(int replicaCount) {
+        String three = "clusterctl up --shards 1 --replicas 2";
+        if (replicaCount < REPLICAS_OF_ONE_SHARD && durability == DurabilityCommand.Mode.lossless) {
+            throw CliException.usage(
+                    "lossless mode needs 3 nodes as keepers", three + " --durability lossless");
+        }
+        if (replicaCount == 1 && !acceptNoFailover) {
+            throw CliException.usage(
+                    "two nodes cannot fail over: one node alone is no majority",
+                    three + " (or add --accept-no-failover)");
+        }
     }
 
     /// Options of `up` never change an existing cluster, so they have to agree with it.
@@ -268,6 +300,8 @@ final class UpCommand implements Callable<Integer> {
                 CreateClusterRequest.newBuilder()
                         .addAllAddresses(addresses)
                         .setReplicasPerShard(replicasPerShard)
+                        // A new cluster with two nodes gets here only with that option.
+                        .setAcceptNoFailover(true)
                         .build();
         return connection.call(c -> c.cluster().create(request)).getWorkflow();
     }
@@ -344,7 +378,11 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    private void report(ClusterDirectory directory, ClusterState state, ClusterStatus status) {
+    private void report(
+            ClusterDirectory directory,
+            ClusterState state,
+            ClusterStatus status,
+            Optional<String> console) {
         int port = state.nodePorts().getFirst();
         var text = new StringBuilder(StatusView.render(session.terminal(), status));
         text.append("\nConnect\n");
@@ -354,6 +392,11 @@ final class UpCommand implements Callable<Integer> {
                     .append(secrets.passwordFile())
                     .append("')\"\n");
         }
+        if (status.hasEndpoints()) {
+            text.append("  ")
+                    .append(status.getEndpoints().getUrls(0))
+                    .append("        any client; each of the URLs leads to the primary\n");
+        }
         text.append("  redis-cli -c -p ").append(port).append('\n');
         text.append("  redis://127.0.0.1:")
                 .append(port)
@@ -361,14 +404,22 @@ final class UpCommand implements Callable<Integer> {
         text.append("  clusterctl status        control plane at 127.0.0.1:")
                 .append(state.controlPort())
                 .append('\n');
+        console.ifPresent(url ->
+                text.append("  ")
+                        .append(url)
+                        .append("   web console")
+                        .append(secrets.exist() ? "; the token is in " + secrets.tokenFile() : "")
+                        .append('\n'));
         text.append("Data and logs in ").append(directory.path()).append('\n');
         var document = Document.of(status);
-        document.put(
-                "spec",
-                Map.of(
-                        "directory", directory.path().toString(),
-                        "controlPlane", "127.0.0.1:" + state.controlPort(),
-                        "seed", "127.0.0.1:" + port));
+        var spec =
+                new HashMap<>(
+                        Map.of(
+                                "directory", directory.path().toString(),
+                                "controlPlane", "127.0.0.1:" + state.controlPort(),
+                                "seed", "127.0.0.1:" + port));
+        console.ifPresent(url -> spec.put("console", url));
+        document.put("spec", spec);
         session.print(common.output, text.toString(), document);
     }
 }

@@ -77,6 +77,11 @@ public final class ClusterSecrets {
         }
     }
 
+    /// {@return the file with the tokens of the control plane}
+    public Path tokenFile() {
+        return tokens;
+    }
+
     List<String> nodeOptions() {
         return exist() ? List.of("--include", directives.toString()) : List.of();
     }

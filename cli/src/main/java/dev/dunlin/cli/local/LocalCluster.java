@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -76,9 +77,9 @@ public final class LocalCluster {
             long nodeTimeoutMs,
             boolean inProcess) {
         int nodes = Math.clamp((long) shards * (replicas + 1L), -1, NODES_MAX + 1);
-        if (shards < 3 || replicas < 0 || nodes > NODES_MAX) {
+        if (shards < 1 || shards == 2 || replicas < 0 || nodes > NODES_MAX) {
             throw usage(
-                    "a cluster needs at least 3 shards, 0 or more replicas each, and at most "
+                    "a cluster needs one shard or at least 3 shards, 0 or more replicas each, and at most "
                             + NODES_MAX
                             + " nodes here");
         }
@@ -122,7 +123,7 @@ public final class LocalCluster {
                 false,
                 null,
                 null,
-                Map.of(),
+                shards == 1 ? OneShardDirectives.initial(portBase, nodes) : Map.of(),
                 processes);
     }
 
@@ -208,7 +209,7 @@ public final class LocalCluster {
                 for (int port = process.port(); port < process.port() + process.ports(); port++) {
                     wanted.add(port);
                     if (process.kind() == ManagedProcess.Kind.NODE) {
-                        wanted.add(port + Ports.BUS_OFFSET);
+                        wanted.addAll(furtherPorts(state, port));
                     }
                 }
             }
@@ -217,6 +218,13 @@ public final class LocalCluster {
         if (!taken.isEmpty()) {
             throw portsTaken(state, taken);
         }
+    }
+
+    /// {@return the ports that the node at `port` listens on besides that one}
+    private static List<Integer> furtherPorts(ClusterState state, int port) {
+        var ports = new ArrayList<>(List.of(port + Ports.BUS_OFFSET));
+        ports.addAll(OneShardDirectives.ports(state, port).values());
+        return ports;
     }
 
     private CliException portsTaken(ClusterState state, List<Integer> taken) {
@@ -255,7 +263,10 @@ public final class LocalCluster {
                 new ArrayList<>(
                         launcher.command(
                                 process.port(), process.ports(), data, state.nodeTimeoutMs()));
-        state.directives().forEach((name, value) -> command.addAll(List.of("--" + name, value)));
+        var directives = new TreeMap<>(state.directives());
+        OneShardDirectives.ports(state, process.port())
+                .forEach((name, port) -> directives.put(name, port.toString()));
+        directives.forEach((name, value) -> command.addAll(List.of("--" + name, value)));
         if (state.appendfsync() != null) {
             command.addAll(List.of("--appendonly", "yes", "--appendfsync", state.appendfsync()));
         }
@@ -283,6 +294,8 @@ public final class LocalCluster {
         command.add("dev.dunlin.controlplane.Main");
         command.add("--listen");
         command.add("127.0.0.1:" + process.port());
+        command.add("--console-listen");
+        command.add("127.0.0.1:" + Ports.forConsole(process.port()));
         command.add("--data-dir");
         command.add(data.toString());
         command.add("--seeds");
@@ -503,7 +516,8 @@ public final class LocalCluster {
                         + 1;
         while (port + Ports.BUS_OFFSET <= Ports.PORT_MAX
                 && (port == state.controlPort()
-                        || !Ports.taken(List.of(port, port + Ports.BUS_OFFSET)).isEmpty())) {
+                        || !Ports.taken(List.of(port)).isEmpty()
+                        || !Ports.taken(furtherPorts(state, port)).isEmpty())) {
             port++;
         }
         if (port + Ports.BUS_OFFSET > Ports.PORT_MAX) {

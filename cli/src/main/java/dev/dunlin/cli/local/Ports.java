@@ -34,6 +34,14 @@ final class Ports {
         return ports.stream().filter(port -> !canBind(port) || accepts(port)).toList();
     }
 
+    /// {@return the port for the console of this control plane, or 0 for any free port}
+    ///
+    /// No node has the control plane's port, so no node has the bus port that would belong to it.
+    static int forConsole(int controlPort) {
+        int port = controlPort + BUS_OFFSET;
+        return port <= PORT_MAX && taken(List.of(port)).isEmpty() ? port : 0;
+    }
+
     private static boolean canBind(int port) {
         try (var socket = new ServerSocket()) {
             socket.setReuseAddress(true);

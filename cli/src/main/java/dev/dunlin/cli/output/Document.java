@@ -103,6 +103,18 @@ public final class Document {
         if (status.hasDurability()) {
             state.put("durability", durability(status.getDurability()));
         }
+        if (status.hasEndpoints()) {
+            var endpoints = status.getEndpoints();
+            state.put(
+                    "endpoints",
+                    map(
+                            "urls",
+                            List.copyOf(endpoints.getUrlsList()),
+                            "sentinels",
+                            List.copyOf(endpoints.getSentinelsList()),
+                            "sentinelPrimaryName",
+                            endpoints.getSentinelPrimaryName()));
+        }
         if (!status.getUpkeep().isEmpty()) {
             state.put("upkeep", status.getUpkeep());
         }

@@ -231,6 +231,7 @@ final class AdminCommands {
             core.outbox.save();
         }
         myself.location = config.location();
+        myself.endpoints = config.endpoints();
         if (config.replicaNoFailover()) {
             myself.set(NodeFlags.NO_FAILOVER);
         } else {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///     connections
 /// @param humanNodename human-readable name to announce, null for none
 /// @param location the zone and the machine, over which keepers are spread
+/// @param endpoints the further ports to announce
 /// @param nodeTimeoutMs `cluster-node-timeout`
 /// @param leaseMs how long an answered ping of a primary lets it serve, 0 for a third of the node
 ///     timeout; all nodes of a cluster must agree on it
@@ -29,6 +31,7 @@ public record EngineConfig(
         NodeAddress announced,
         @Nullable String humanNodename,
         Location location,
+        ClientEndpoints endpoints,
         long nodeTimeoutMs,
         long leaseMs,
         boolean fastFailover,
@@ -75,6 +78,7 @@ public record EngineConfig(
                 announced,
                 null,
                 Location.UNKNOWN,
+                ClientEndpoints.NONE,
                 15_000,
                 0,
                 true,
@@ -138,6 +142,7 @@ public record EngineConfig(
                 announced,
                 humanNodename,
                 location,
+                endpoints,
                 newNodeTimeoutMs,
                 0,
                 fastFailover,
@@ -160,6 +165,7 @@ public record EngineConfig(
                 newAnnounced,
                 humanNodename,
                 newLocation,
+                endpoints,
                 nodeTimeoutMs,
                 leaseMs,
                 fastFailover,

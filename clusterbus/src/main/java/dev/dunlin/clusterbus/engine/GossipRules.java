@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
@@ -8,6 +9,7 @@ import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.wire.Gossip;
 import dev.dunlin.clusterbus.wire.GossipEntry;
+import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
@@ -104,6 +106,7 @@ final class GossipRules {
         String hostname = null;
         String nodename = null;
         InternalSecret secret = null;
+        ClientEndpoints endpoints = ClientEndpoints.NONE;
         sender.location = Location.UNKNOWN;
         for (PingExtension extension : gossip.extensions()) {
             switch (extension) {
@@ -113,12 +116,14 @@ final class GossipRules {
                 case InternalSecretExt(InternalSecret announced) -> secret = announced;
                 case HistoryExt history -> sender.history = history;
                 case LocationExt(Location location) -> sender.location = location;
+                case EndpointsExt(ClientEndpoints announced) -> endpoints = announced;
                 case ForgottenNodeExt forgotten -> forgotten(sender, forgotten);
             }
         }
         names(sender, hostname, nodename);
-        if (!Objects.equals(sender.internalSecret, secret)) {
+        if (!Objects.equals(sender.internalSecret, secret) || !sender.endpoints.equals(endpoints)) {
             sender.internalSecret = secret;
+            sender.endpoints = endpoints;
             sender.touch();
             core.outbox.changed();
         }

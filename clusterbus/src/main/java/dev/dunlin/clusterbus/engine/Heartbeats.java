@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
@@ -10,6 +11,7 @@ import dev.dunlin.clusterbus.wire.GossipEntry;
 import dev.dunlin.clusterbus.wire.Meet;
 import dev.dunlin.clusterbus.wire.Ping;
 import dev.dunlin.clusterbus.wire.Pong;
+import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
@@ -251,6 +253,9 @@ final class Heartbeats {
         }
         if (receiver.isKeeperCapable && !myself.location.equals(Location.UNKNOWN)) {
             extensions.add(new LocationExt(myself.location));
+        }
+        if (receiver.isKeeperCapable && !myself.endpoints.equals(ClientEndpoints.NONE)) {
+            extensions.add(new EndpointsExt(myself.endpoints));
         }
         return extensions;
     }

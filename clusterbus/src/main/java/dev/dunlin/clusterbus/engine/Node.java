@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.KeptRecord;
@@ -86,6 +87,9 @@ final class Node implements Comparable<Node> {
 
     /// What its last heartbeat said about its zone and machine. It is not stored.
     Location location = Location.UNKNOWN;
+
+    /// What its last heartbeat said about its further ports. It is not stored.
+    ClientEndpoints endpoints = ClientEndpoints.NONE;
 
     /// Whether its last heartbeat named any slots, as its own or as those of its primary.
     boolean claimsSlots;
@@ -394,7 +398,8 @@ final class Node implements Comparable<Node> {
                             failureReports.size(),
                             outbound != null && outbound.open ? outbound.createdMs : 0,
                             inbound != null ? inbound.createdMs : 0,
-                            internalSecret);
+                            internalSecret,
+                            endpoints);
         }
         return view;
     }

@@ -89,4 +89,12 @@ public record ClusterView(
         NodeView primary = myPrimary();
         return (primary == null ? me() : primary).slots();
     }
+
+    /// {@return the node to which this node's primary port leads, or null} It is the primary of this node's shard. If the shard has
+    /// no slots, as when a node is being added, it is the owner of the first slot.
+    public @Nullable NodeView servingPrimary() {
+        NodeView primary = myPrimary();
+        NodeView head = primary == null ? me() : primary;
+        return head.slots().isEmpty() ? ownerOf(0) : head;
+    }
 }

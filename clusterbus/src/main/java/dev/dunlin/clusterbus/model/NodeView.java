@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param outboundSinceMs when our link to it was opened, 0 when there is none
 /// @param inboundSinceMs when its link to us was opened, 0 when there is none
 /// @param internalSecret null unless it is a Redis 8 node
+/// @param endpoints [ClientEndpoints#NONE] until it has announced some
 public record NodeView(
         NodeId id,
         NodeAddress address,
@@ -32,7 +33,8 @@ public record NodeView(
         int failureReports,
         long outboundSinceMs,
         long inboundSinceMs,
-        @Nullable InternalSecret internalSecret) {
+        @Nullable InternalSecret internalSecret,
+        ClientEndpoints endpoints) {
     /// {@return whether `CLUSTER NODES` calls the node connected}
     public boolean connected() {
         return flags.isMyself() || outboundSinceMs != 0;
@@ -40,6 +42,11 @@ public record NodeView(
 
     public boolean isPrimary() {
         return flags.isPrimary();
+    }
+
+    /// {@return whether it is suspected, or has failed}
+    public boolean isDown() {
+        return flags.has(NodeFlags.PFAIL | NodeFlags.FAIL);
     }
 
     public NodeView withConfigEpoch(long epoch) {
@@ -58,6 +65,7 @@ public record NodeView(
                 failureReports,
                 outboundSinceMs,
                 inboundSinceMs,
-                internalSecret);
+                internalSecret,
+                endpoints);
     }
 }

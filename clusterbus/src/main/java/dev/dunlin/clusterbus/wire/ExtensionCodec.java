@@ -8,11 +8,15 @@ import static dev.dunlin.clusterbus.wire.FrameLayout.EXTENSION_TYPE_AT;
 import static dev.dunlin.clusterbus.wire.FrameLayout.ID_BYTES;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.clusterbus.model.ClientEndpoints;
+import dev.dunlin.clusterbus.model.ClientEndpoints.PortPair;
+import dev.dunlin.clusterbus.model.ExternalAddress;
 import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardId;
+import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
@@ -23,6 +27,7 @@ import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Ping extensions: `| length 4 | type 2 | zero 2 | payload, zero padded to 8 |`, where the length
@@ -40,6 +45,10 @@ final class ExtensionCodec {
     private static final int HISTORY = 0xd001;
 
     private static final int LOCATION = 0xd002;
+    private static final int ENDPOINTS = 0xd003;
+
+    /// Five ports and the relay key. The external host follows as text.
+    private static final int ENDPOINTS_FIXED_BYTES = 5 * Short.BYTES + 2 * Long.BYTES;
 
     private static final int LOCATION_BYTES = EXTENSION_HEADER_BYTES + 2 * Integer.BYTES;
     private static final int HISTORY_BYTES = EXTENSION_HEADER_BYTES + 2 * Long.BYTES;
@@ -76,6 +85,7 @@ final class ExtensionCodec {
                 out.writeLong(epoch);
                 out.writeBoolean(linkUp);
             }
+            case EndpointsExt(ClientEndpoints endpoints) -> writeEndpoints(out, endpoints);
             case LocationExt(Location(int zone, int machine)) -> {
                 writeType(out, LOCATION);
                 out.writeInt(zone);
@@ -115,7 +125,7 @@ final class ExtensionCodec {
                 throw new Malformed(DecodeFailure.BAD_EXTENSION);
             }
             int type = frame.getUnsignedShort(at + EXTENSION_TYPE_AT);
-            if (type <= SHARD_ID || type == HISTORY || type == LOCATION) {
+            if (type <= SHARD_ID || type == HISTORY || type == LOCATION || type == ENDPOINTS) {
                 PingExtension extension = readKnown(frame, at, (int) length, type);
                 if (extension == null) {
                     ignored++;
@@ -153,6 +163,10 @@ final class ExtensionCodec {
                             ? new HistoryExt(
                                     frame.getLong(payload), frame.getBoolean(payload + Long.BYTES))
                             : null;
+            case ENDPOINTS ->
+                    payloadBytes > ENDPOINTS_FIXED_BYTES
+                            ? endpoints(frame.slice(payload, payloadBytes))
+                            : null;
             case LOCATION -> length >= LOCATION_BYTES ? location(frame, payload) : null;
             default -> length == SHARD_ID_BYTES ? shardId(frame, payload) : null;
         };
@@ -181,6 +195,28 @@ final class ExtensionCodec {
     private static PingExtension location(ByteBuf frame, int payload) {
         return new LocationExt(
                 new Location(frame.getInt(payload), frame.getInt(payload + Integer.BYTES)));
+    }
+
+    private static void writeEndpoints(ByteBuf out, ClientEndpoints endpoints) {
+        ExternalAddress external = endpoints.external();
+        writeType(out, ENDPOINTS);
+        out.writeShort(endpoints.primary().plain()).writeShort(endpoints.primary().tls());
+        out.writeShort(endpoints.sentinel().plain()).writeShort(endpoints.sentinel().tls());
+        out.writeLong(endpoints.relayKey().getMostSignificantBits());
+        out.writeLong(endpoints.relayKey().getLeastSignificantBits());
+        out.writeShort(external == null ? 0 : external.port());
+        out.writeCharSequence(external == null ? "" : external.host(), ISO_8859_1);
+        out.writeByte(0);
+    }
+
+    private static PingExtension endpoints(ByteBuf in) {
+        var primary = new PortPair(in.readUnsignedShort(), in.readUnsignedShort());
+        var sentinel = new PortPair(in.readUnsignedShort(), in.readUnsignedShort());
+        var relayKey = new UUID(in.readLong(), in.readLong());
+        int port = in.readUnsignedShort();
+        String host = Fields.paddedText(in, in.readerIndex(), in.readableBytes());
+        return new EndpointsExt(
+                new ClientEndpoints(primary, sentinel, ExternalAddress.of(host, port), relayKey));
     }
 
     private static long ttlSeconds(long unsigned) {

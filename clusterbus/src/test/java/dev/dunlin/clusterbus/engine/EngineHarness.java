@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.clusterbus.model.Location;
@@ -127,6 +128,7 @@ final class EngineHarness {
                 NodeAddress.of("10.0.0.1", 7000, 17_000),
                 null,
                 Location.UNKNOWN,
+                ClientEndpoints.NONE,
                 NODE_TIMEOUT_MS,
                 0,
                 fastFailover,

@@ -5,6 +5,7 @@ import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.engine.VoterSet;
+import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.clusterbus.model.KeptRecord;
@@ -86,6 +87,7 @@ public final class SimCluster {
                 base.announced(),
                 null,
                 Location.UNKNOWN,
+                ClientEndpoints.NONE,
                 1000,
                 0,
                 true,

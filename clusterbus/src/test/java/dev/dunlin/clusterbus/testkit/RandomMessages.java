@@ -2,6 +2,9 @@
 package dev.dunlin.clusterbus.testkit;
 
 import dev.dunlin.clusterbus.model.Bytes;
+import dev.dunlin.clusterbus.model.ClientEndpoints;
+import dev.dunlin.clusterbus.model.ClientEndpoints.PortPair;
+import dev.dunlin.clusterbus.model.ExternalAddress;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.Member;
@@ -31,6 +34,7 @@ import dev.dunlin.clusterbus.wire.PublishBody;
 import dev.dunlin.clusterbus.wire.PublishShard;
 import dev.dunlin.clusterbus.wire.Unknown;
 import dev.dunlin.clusterbus.wire.Update;
+import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
@@ -40,6 +44,7 @@ import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -138,11 +143,19 @@ public final class RandomMessages {
     }
 
     private static PingExtension extension(RandomGenerator random) {
-        return switch (random.nextInt(5)) {
+        return switch (random.nextInt(6)) {
             case 0 -> new HostnameExt("a".repeat(1 + random.nextInt(255)));
             case 1 -> new HumanNodenameExt("rack/" + random.nextInt(1_000_000));
             case 2 -> new ForgottenNodeExt(NodeId.random(random), random.nextLong(1_000_000));
             case 3 -> new LocationExt(new Location(random.nextInt(), random.nextInt()));
+            case 4 ->
+                    new EndpointsExt(
+                            new ClientEndpoints(
+                                    new PortPair(port(random), port(random)),
+                                    new PortPair(port(random), port(random)),
+                                    ExternalAddress.of(
+                                            "a".repeat(random.nextInt(256)), port(random)),
+                                    new UUID(random.nextLong(), random.nextLong())));
             default -> new ShardIdExt(ShardId.random(random));
         };
     }

@@ -11,7 +11,7 @@ public final class SharedSettings {
             Pattern.compile(
                     String.join(
                             "|",
-                            ".*(port|file|filename|dirname|cpulist|pass|auth|user)",
+                            ".*(port|file|filename|dirname|cpulist|pass|password|auth|user)",
                             ".*(announce|slave|ziplist).*",
                             "(bind|unixsocket|tls-|syslog-|rdma-|oom-score-|io-|enable-|aclfile|socket-).*",
                             "dir|replicaof|availability-zone|replica-priority|cluster-replica-no-failover|maxclients|protected-mode|import-mode",

@@ -45,7 +45,11 @@ public final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplB
                     return ChangeCalls.run(
                             changes,
                             request.getOptions(),
-                            () -> changes.createCluster(addresses, request.getReplicasPerShard()));
+                            () ->
+                                    changes.createCluster(
+                                            addresses,
+                                            request.getReplicasPerShard(),
+                                            request.getAcceptNoFailover()));
                 });
     }
 

@@ -15,6 +15,11 @@ final class NeededRoles {
     static Role toCall(String fullMethodName) {
         return switch (fullMethodName) {
             case "grpc.health.v1.Health/Check", "grpc.health.v1.Health/Watch" -> Role.NONE;
+            case V1 + "ConsoleService/GetSession" -> Role.NONE;
+            case V1 + "ConsoleService/GetRecentLoad",
+                    V1 + "ConsoleService/ListSlowCommands",
+                    V1 + "ConsoleService/Watch" ->
+                    Role.VIEWER;
             case "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
                     V1 + "CheckService/Run",
                     V1 + "ClusterService/GetStatus",

@@ -2,6 +2,7 @@
 package dev.dunlin.controlplane.grpc;
 
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
@@ -34,6 +35,11 @@ public final class PendingConnections implements AutoCloseable {
     /// Takes over the accepting of connections for this server.
     public PendingConnections(NettyServerBuilder builder) {
         builder.bossEventLoopGroup(loop).workerEventLoopGroup(loop).channelFactory(this::listener);
+    }
+
+    /// {@return the beginning of another server, whose connections count towards the same limits}
+    public ServerBootstrap bootstrap() {
+        return new ServerBootstrap().group(loop).channelFactory(this::listener);
     }
 
     private ServerChannel listener() {

@@ -6,6 +6,7 @@ import dev.dunlin.clusterbus.model.OpenSlot;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Info;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.topology.Topology;
@@ -79,6 +80,7 @@ final class ProtoMapper {
                         .setUpkeep(upkeep)
                         .addAllNodes(nodes(snapshot, drained));
         DurabilityMapper.of(snapshot).ifPresent(status::setDurability);
+        EndpointsMapper.of(snapshot).ifPresent(status::setEndpoints);
         findings.forEach(finding -> status.addFindings(finding(finding)));
         running.forEach(workflow -> status.addRunning(workflow(workflow)));
         return status.build();
@@ -138,7 +140,7 @@ final class ProtoMapper {
         message.setHost(address.host()).setPort(address.port());
         var report = snapshot.answerOf(node);
         if (report.isPresent()) {
-            message.setKeys(keys(report.get()))
+            message.setKeys(Info.keys(report.get().info()))
                     .setUsedMemoryBytes(report.get().number("used_memory", 0))
                     .setMaxMemoryBytes(report.get().number("maxmemory", 0))
                     .setMaxMemoryPolicy(report.get().info().getOrDefault("maxmemory_policy", ""))
@@ -174,18 +176,6 @@ final class ProtoMapper {
                         .orElse(-1L);
         if (received >= 0 && written >= 0) {
             message.setReplicationLagBytes(Math.max(0, written - received));
-        }
-    }
-
-    /// Reads a line such as `db0:keys=12,expires=0,avg_ttl=0`, which is missing while there are no
-    /// keys.
-    private static long keys(ClusterSnapshot.Report.Answered report) {
-        String line = report.info().getOrDefault("db0", "keys=0,");
-        int end = line.indexOf(',');
-        try {
-            return Long.parseLong(line.substring("keys=".length(), end < 0 ? line.length() : end));
-        } catch (NumberFormatException | IndexOutOfBoundsException _) {
-            return 0;
         }
     }
 

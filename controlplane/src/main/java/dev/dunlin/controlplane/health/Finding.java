@@ -40,6 +40,8 @@ public record Finding(
         CONFIGURATION_UNKNOWN,
         CONFIGURATION_OUTDATED,
         SHARED_ZONE,
-        TTLS_HELD
+        TTLS_HELD,
+        NO_AUTOMATIC_FAILOVER,
+        VOTERS_DIFFER
     }
 }

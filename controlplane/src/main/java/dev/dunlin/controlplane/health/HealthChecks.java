@@ -55,6 +55,7 @@ public final class HealthChecks {
         checks.balance();
         checks.versions();
         checks.findings.addAll(NodeChecks.run(snapshot, moving));
+        checks.findings.addAll(VoterChecks.run(snapshot));
         checks.findings.addAll(DurabilityChecks.run(snapshot, moving));
         checks.findings.sort(Comparator.comparing(Finding::severity).reversed());
         return List.copyOf(checks.findings);

@@ -343,6 +343,13 @@ public final class KubernetesPlatform implements Platform {
         String shard = names.shard(number);
         for (String pod : names.pods(number)) {
             own(owner, () -> client.services().inNamespace(namespace).withName(pod));
+            try {
+                own(
+                        owner,
+                        () -> client.services().inNamespace(namespace).withName(pod + "-external"));
+            } catch (Forbidden _) {
+                // The Role is that of an older chart, which made no such Service.
+            }
         }
         own(
                 owner,

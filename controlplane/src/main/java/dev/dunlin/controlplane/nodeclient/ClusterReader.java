@@ -125,7 +125,14 @@ public final class ClusterReader {
                         new NodeException(
                                 address, Reason.UNREACHABLE, "another node has this address now"));
             }
-            return new Report.Answered(view, client.info(address), client.clusterInfo(address));
+            Map<String, String> info = client.info(address);
+            return new Report.Answered(
+                    view,
+                    info,
+                    client.clusterInfo(address),
+                    Voting.hasFewShards(view)
+                            ? new ConfigurationCommands(client).votersAndPorts(address, info)
+                            : Map.of());
         } catch (NodeException e) {
             return new Report.Silent(e);
         }

@@ -36,9 +36,21 @@ public record ClusterSnapshot(Topology topology, Map<HostPort, Report> reports) 
         /// @param view its `CLUSTER NODES`
         /// @param info its `INFO`
         /// @param clusterInfo its `CLUSTER INFO`
+        /// @param settings see [ConfigurationCommands#votersAndPorts]; empty in a cluster with three or more shards
         record Answered(
-                List<ClusterNode> view, Map<String, String> info, Map<String, String> clusterInfo)
+                List<ClusterNode> view,
+                Map<String, String> info,
+                Map<String, String> clusterInfo,
+                Map<String, String> settings)
                 implements Report {
+            /// An answer without settings.
+            public Answered(
+                    List<ClusterNode> view,
+                    Map<String, String> info,
+                    Map<String, String> clusterInfo) {
+                this(view, info, clusterInfo, Map.of());
+            }
+
             /// {@return its line about itself}
             public Optional<ClusterNode> self() {
                 return view.stream().filter(node -> node.flags().isMyself()).findFirst();
@@ -84,6 +96,11 @@ public record ClusterSnapshot(Topology topology, Map<HostPort, Report> reports) 
     /// {@return a member's `INFO`; empty if it did not answer}
     public Map<String, String> infoOf(ClusterNode node) {
         return answerOf(node).map(Report.Answered::info).orElse(Map.of());
+    }
+
+    /// {@return one of [Report.Answered#settings]; empty if it is not known}
+    public String settingOf(ClusterNode node, String name) {
+        return answerOf(node).map(answer -> answer.settings().get(name)).orElse("");
     }
 
     /// {@return where the node with this address runs}

@@ -7,6 +7,7 @@ import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.configuration.SharedSettings;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -44,6 +45,31 @@ public record ConfigurationCommands(NodeClient client) {
                 .fields()
                 .forEach((name, value) ->
                         settings.put(name, SharedSettings.isStorable(name) ? value.string() : ""));
+        return settings;
+    }
+
+    /// {@return `cluster-voters`, and the directives of the primary port and the Sentinel port; empty if the node denies CONFIG GET}
+    ///
+    /// @param info the node's `INFO`
+    public Map<String, String> votersAndPorts(HostPort node, Map<String, String> info)
+            throws NodeException {
+        // Other servers and earlier releases lack the directive, and let only primaries vote.
+        var settings = new TreeMap<>(Map.of(Voting.DIRECTIVE, Voting.PRIMARIES));
+        if (info.containsKey("dunlin_version")) {
+            List<String> command =
+                    List.of(
+                            "CONFIG",
+                            "GET",
+                            Voting.DIRECTIVE,
+                            "*primary-port",
+                            "*sentinel-port",
+                            "sentinel-primary-name");
+            Reply reply = client.pipeline(node, 0, List.of(command)).getFirst();
+            if (reply instanceof Reply.Failed) {
+                return Map.of();
+            }
+            reply.fields().forEach((name, value) -> settings.put(name, value.string()));
+        }
         return settings;
     }
 

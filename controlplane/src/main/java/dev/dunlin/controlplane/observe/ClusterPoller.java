@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +29,7 @@ public final class ClusterPoller implements AutoCloseable {
 
     /// @param snapshot null when no node answered
     /// @param unixMs 0 before the first poll
-    record Poll(@Nullable ClusterSnapshot snapshot, List<Finding> findings, long unixMs) {}
+    public record Poll(@Nullable ClusterSnapshot snapshot, List<Finding> findings, long unixMs) {}
 
     private final Changes changes;
     private final WorkflowRunner runner;
@@ -37,6 +38,7 @@ public final class ClusterPoller implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofVirtual().name("cluster-poller").factory());
     private volatile boolean started;
+    private volatile Consumer<Poll> listener = _ -> {};
     private volatile Poll last = new Poll(null, List.of(), 0);
 
     public ClusterPoller(Changes changes, WorkflowRunner runner, EventRecorder events) {
@@ -51,7 +53,12 @@ public final class ClusterPoller implements AutoCloseable {
         var _ = timer.scheduleWithFixedDelay(this::poll, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 
-    Poll last() {
+    /// Lets `listener` see the result of each poll, on the thread that polled. There is only one listener.
+    public void onPoll(Consumer<Poll> listener) {
+        this.listener = listener;
+    }
+
+    public Poll last() {
         return last;
     }
 
@@ -84,6 +91,14 @@ public final class ClusterPoller implements AutoCloseable {
                 LOG.warn("cannot read the cluster's state reason=\"{}\"", e.getMessage());
             }
             last = new Poll(null, List.of(), System.currentTimeMillis());
+        }
+        try {
+            listener.accept(last);
+        } catch (RuntimeException e) {
+            // An exception would end the schedule of polls.
+            if (!timer.isShutdown()) {
+                LOG.error("cannot pass a poll on to the console", e);
+            }
         }
     }
 

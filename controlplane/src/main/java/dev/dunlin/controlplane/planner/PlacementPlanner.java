@@ -45,11 +45,16 @@ public final class PlacementPlanner {
         }
     }
 
+    /// {@return whether a new cluster may have this many shards} With one shard, its replicas vote too.
+    public static boolean isValidShardCount(int shards) {
+        return shards == 1 || shards >= PRIMARIES_MIN;
+    }
+
     /// {@return the roles of these nodes, `replicas` of them per primary}
     ///
     /// Nodes are taken in the given order, from each zone and host in turn. Nodes that are left over after
-    /// whole shards become extra replicas. Throws `IllegalArgumentException` when this gives fewer
-    /// than three primaries, or a node is named twice.
+    /// whole shards become extra replicas. Throws `IllegalArgumentException` when this gives no
+    /// primary or two, or a node is named twice.
     public static Placement place(
             List<HostPort> nodes, int replicas, Function<HostPort, Place> places) {
         if (new HashSet<>(nodes).size() < nodes.size()) {
@@ -59,14 +64,14 @@ public final class PlacementPlanner {
             throw new IllegalArgumentException("replicas must be 0 or more");
         }
         int count = nodes.size() / (replicas + 1);
-        if (count < PRIMARIES_MIN) {
+        if (!isValidShardCount(count)) {
             throw new IllegalArgumentException(
                     nodes.size()
                             + " nodes with "
                             + replicas
                             + " replicas each make "
                             + count
-                            + " primaries; a cluster needs at least "
+                            + " primaries; a cluster needs one, or at least "
                             + PRIMARIES_MIN);
         }
         List<List<HostPort>> filled =

@@ -26,11 +26,11 @@ public record Layout(List<List<HostPort>> shards, @Nullable Durability durabilit
     ///
     /// Throws `IllegalArgumentException` with a message that says what does not fit.
     public static Layout of(List<HostPort> places, int shards, int replicas) {
-        if (shards < PlacementPlanner.PRIMARIES_MIN || replicas < 0) {
+        if (!PlacementPlanner.isValidShardCount(shards) || replicas < 0) {
             throw new IllegalArgumentException(
-                    "a cluster needs at least "
+                    "a cluster needs one shard or at least "
                             + PlacementPlanner.PRIMARIES_MIN
-                            + " shards and 0 replicas, not "
+                            + " shards, and 0 or more replicas, not "
                             + shards
                             + " and "
                             + replicas);

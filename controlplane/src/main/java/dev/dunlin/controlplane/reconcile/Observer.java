@@ -115,12 +115,16 @@ final class Observer {
             }
         }
         // If there is no other node to ask, its own view counts, provided
-        // that it knows other nodes.
+        // that it knows other nodes or is a whole cluster by itself.
         return !others
                 && snapshot.reports().values().stream()
                         .anyMatch(report ->
                                 report instanceof Report.Answered answered
-                                        && answered.view().size() > 1);
+                                        && (answered.view().size() > 1
+                                                || answered.self()
+                                                        .filter(self ->
+                                                                self.slots().equals(SlotSet.ALL))
+                                                        .isPresent()));
     }
 
     private static Map<NodeId, Boolean> inSync(ClusterSnapshot snapshot) {

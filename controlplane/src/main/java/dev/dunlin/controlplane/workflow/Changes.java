@@ -96,7 +96,18 @@ public final class Changes {
     }
 
     public Plan createCluster(List<HostPort> addresses, int replicas) throws Refused {
-        return plans.keep(CreateCluster.plan(probe(addresses), replicas));
+        return createCluster(addresses, replicas, false);
+    }
+
+    /// Same, and `acceptNoFailover` allows one shard with two nodes.
+    public Plan createCluster(List<HostPort> addresses, int replicas, boolean acceptNoFailover)
+            throws Refused {
+        List<NodeProbe> nodes = probe(addresses);
+        Plan plan = CreateCluster.plan(nodes, replicas);
+        if (plan.shards().size() == 1) {
+            OneShardPlans.requireVoters(client, nodes, acceptNoFailover);
+        }
+        return plans.keep(plan);
     }
 
     /// {@return what each of these nodes says about itself}
@@ -465,6 +476,7 @@ public final class Changes {
     Plan checked(Plan draft, ClusterSnapshot snapshot) throws Refused {
         Plan plan = LosslessPlans.moving(draft, snapshot);
         var warnings = new ArrayList<>(drainedWarnings(plan, snapshot));
+        warnings.addAll(OneShardPlans.warnings(plan, snapshot));
         try {
             PlanCheck check = awaitReplicas(plan, snapshot);
             warnings.addAll(check.checkMoves());

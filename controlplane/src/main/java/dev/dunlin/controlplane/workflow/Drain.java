@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.workflow;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.Voting;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.planner.PlannedMigration;
 import dev.dunlin.controlplane.topology.ClusterNode;
@@ -131,10 +132,17 @@ final class Drain {
                 alone.add(left.getFirst().name());
             }
         }
+        if (new Voting(snapshot)
+                .stopsWithout(node ->
+                        unavailable.contains(node.id()) || snapshot.answerOf(node).isEmpty())) {
+            warnings.add(meanwhile + "the cluster refuses writes: the other nodes are no majority");
+        }
         if (!alone.isEmpty()) {
             warnings.add(meanwhile + "no replica can take over from " + String.join(", ", alone));
         }
-        if (!emptied.isEmpty() && shards.size() < PlacementPlanner.PRIMARIES_MIN) {
+        if (!emptied.isEmpty()
+                && shards.size() < PlacementPlanner.PRIMARIES_MIN
+                && !new Voting(snapshot).allVote()) {
             warnings.add(RemoveNode.fewPrimaries(shards.size()));
         }
         return warnings;

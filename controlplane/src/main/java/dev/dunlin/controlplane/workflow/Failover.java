@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.Voting;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Topology;
 import java.util.ArrayList;
@@ -30,6 +31,21 @@ final class Failover {
         Step.Member replicaMember = SlotChanges.member(replica);
         Step.Member primaryMember = SlotChanges.member(primary);
         boolean primaryAnswers = snapshot.answered(primaryMember.address()).isPresent();
+        var voting = new Voting(snapshot);
+        if (voting.applies()
+                && !voting.hasMajorityWithout(voter -> snapshot.answerOf(voter).isEmpty())) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    "no majority of the voters answers, so "
+                            + replica.name()
+                            + " cannot be elected",
+                    "start the nodes that are down (if they are gone for good: "
+                            + (ShardDurability.anyHasRecord(snapshot)
+                                    ? "clusterctl accept-loss "
+                                    : "CLUSTER FAILOVER TAKEOVER on ")
+                            + replica.name()
+                            + ")");
+        }
         if (!force && (!primary.isUsable() || !primaryAnswers)) {
             throw new Refused(
                     Refused.Code.PRECONDITION,

@@ -2,10 +2,14 @@
 package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Voting;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -107,12 +111,19 @@ public final class Maintenance {
         ClusterSnapshot snapshot = changes.settled();
         var scale = new Scale(snapshot, size, changes.drained(snapshot));
         List<NodeProbe> fresh = changes.probe(addresses);
-        return changes.checkedJoin(
+        Plan plan =
                 new ConfigurationPlans(changes.known(), snapshot)
-                        .keepingRoles(scale.plan(fresh, settleMs)),
-                snapshot,
-                fresh,
-                true);
+                        .keepingRoles(scale.plan(fresh, settleMs));
+        Optional<String> voters = scale.newVoters();
+        if (voters.isPresent() && !plan.steps().isEmpty()) {
+            var steps = new ArrayList<>(plan.steps());
+            steps.addAll(
+                    new ConfigurationChanges(changes)
+                            .setSettings(Map.of(Voting.DIRECTIVE, voters.get()))
+                            .steps());
+            plan = plan.withSteps(steps);
+        }
+        return changes.checkedJoin(plan, snapshot, fresh, true);
     }
 
     public Plan spreadReplicas() throws Refused {

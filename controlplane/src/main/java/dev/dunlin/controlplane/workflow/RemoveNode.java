@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Voting;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.planner.PlannedMigration;
 import dev.dunlin.controlplane.topology.ClusterNode;
@@ -64,7 +65,9 @@ final class RemoveNode {
                 topology.primaries().stream()
                         .filter(p -> !p.slots().isEmpty() && !p.id().equals(node.id()))
                         .count();
-        if (others < PlacementPlanner.PRIMARIES_MIN && node.isPrimary()) {
+        if (others < PlacementPlanner.PRIMARIES_MIN
+                && node.isPrimary()
+                && !new Voting(snapshot).allVote()) {
             warnings.add(fewPrimaries(others));
         }
         return Plan.of(
@@ -103,7 +106,9 @@ final class RemoveNode {
             throw new Refused(
                     Refused.Code.PRECONDITION,
                     "no other primary can take the slots of " + node.name(),
-                    "clusterctl add-node");
+                    topology.replicasOf(node.id()).isEmpty()
+                            ? "clusterctl add-node"
+                            : "clusterctl failover " + node.name() + ", then this command again");
         }
         return RebalanceSlots.moves(topology, Map.of(node.id(), 0.0), 0, true);
     }

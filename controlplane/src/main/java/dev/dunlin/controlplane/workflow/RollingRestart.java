@@ -7,6 +7,7 @@ import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Info;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.Voting;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.util.ArrayList;
@@ -150,6 +151,8 @@ public final class RollingRestart {
         if (others == 0) {
             loss =
                     "has no replica, so it is down during the restart and loses the data that it does not save";
+        } else if (new Voting(snapshot).stopsWithout(node::equals)) {
+            loss = "refuses writes during the restart, because the other nodes are no majority";
         } else if (shard.isLossless() && others < shard.newest().copiesMin()) {
             loss =
                     "refuses writes during the restart, because min-copies is "

@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.workflow;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.Voting;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.planner.PlannedMigration;
 import dev.dunlin.controlplane.planner.ShardLayout;
@@ -102,6 +103,41 @@ public final class Scale {
                 sizes.add(wanted);
             }
         }
+        requireVoters();
+    }
+
+    private int nodesAfter() {
+        return sizes.stream().mapToInt(Integer::intValue).sum();
+    }
+
+    private void requireVoters() throws Refused {
+        var voting = new Voting(snapshot);
+        if (nodesAfter() < SwitchDurability.KEEPERS && ShardDurability.anyHasRecord(snapshot)) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    "lossless mode needs " + SwitchDurability.KEEPERS + " nodes as keepers",
+                    "clusterctl scale --replicas 2");
+        }
+        if (nodesAfter() == 2 && voting.applies() && voting.allVote()) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    "two nodes cannot fail over: one node alone is no majority",
+                    "clusterctl scale --replicas 2 (or do without automatic failover: clusterctl config set cluster-voters=primaries)");
+        }
+    }
+
+    /// {@return the value of `cluster-voters` that a cluster with one or two shards needs at its new size; empty if it has that}
+    Optional<String> newVoters() {
+        var voting = new Voting(snapshot);
+        boolean all =
+                sizes.size() < PlacementPlanner.PRIMARIES_MIN && nodesAfter() >= Voting.VOTERS_MIN;
+        // Only Dunlin nodes have the directive.
+        boolean possible =
+                topology.nodes().stream()
+                        .allMatch(node -> !snapshot.settingOf(node, "primary-port").isEmpty());
+        return voting.applies() && possible && voting.allVote() != all
+                ? Optional.of(all ? Voting.ALL : Voting.PRIMARIES)
+                : Optional.empty();
     }
 
     private static int usualReplicas(List<List<ClusterNode>> shards) {
@@ -118,14 +154,16 @@ public final class Scale {
     }
 
     private void requireValid(int count, int replicas) throws Refused {
-        if (count < PlacementPlanner.PRIMARIES_MIN
-                || count > SHARDS_MAX
-                || replicas < 0
-                || replicas > REPLICAS_MAX) {
+        // A sharded cluster keeps enough primaries for a majority.
+        int shardsMin =
+                new Voting(snapshot).owners().size() < PlacementPlanner.PRIMARIES_MIN
+                        ? 1
+                        : PlacementPlanner.PRIMARIES_MIN;
+        if (count < shardsMin || count > SHARDS_MAX || replicas < 0 || replicas > REPLICAS_MAX) {
             throw new Refused(
                     Refused.Code.INVALID,
                     "a cluster has "
-                            + PlacementPlanner.PRIMARIES_MIN
+                            + shardsMin
                             + " to "
                             + SHARDS_MAX
                             + " shards, each with 0 to "
@@ -143,8 +181,7 @@ public final class Scale {
 
     /// {@return how many empty nodes the plan needs}
     int nodesNeeded() {
-        return sizes.stream().mapToInt(Integer::intValue).sum()
-                - staying.stream().mapToInt(List::size).sum();
+        return nodesAfter() - staying.stream().mapToInt(List::size).sum();
     }
 
     Plan plan(List<NodeProbe> fresh, int settleMs) throws Refused {

@@ -80,6 +80,8 @@ class AccessInterceptorTest {
                         temp.toString(),
                         "--listen",
                         "127.0.0.1:0",
+                        "--console-listen",
+                        "127.0.0.1:0",
                         "--token-file",
                         tokens.toString());
         try (var controlPlane = ControlPlane.listen(options, Optional.empty())) {
@@ -89,7 +91,11 @@ class AccessInterceptorTest {
                             .build();
             try {
                 assertThat(call(channel, "grpc.health.v1.Health/Check")).isEqualTo(Status.Code.OK);
+                // It only tells callers their own role.
+                String session = "dunlin.controlplane.v1.ConsoleService/GetSession";
+                assertThat(call(channel, session)).isEqualTo(Status.Code.OK);
                 assertThat(methods())
+                        .filteredOn(method -> !method.equals(session))
                         .hasSizeGreaterThan(16)
                         .allSatisfy(method -> assertGuarded(channel, method));
             } finally {
@@ -101,7 +107,7 @@ class AccessInterceptorTest {
     private static void assertGuarded(Channel channel, String method) {
         String verb = method.substring(method.indexOf('/') + 1);
         Role changing = FOR_ADMINS.contains(verb) ? Role.ADMIN : Role.OPERATOR;
-        Role needed = verb.matches("Get.*|List|Watch.*|Run") ? Role.VIEWER : changing;
+        Role needed = verb.matches("Get.*|List.*|Watch.*|Run") ? Role.VIEWER : changing;
         assertThat(call(channel, method)).isEqualTo(Status.Code.UNAUTHENTICATED);
         for (Role role : Role.values()) {
             var code = assertThat(call(as(role, channel), method)).as(role.word());

@@ -69,10 +69,10 @@ class PlacementPlannerTest {
 
     @Test
     void givenTooFewNodes_whenPlaced_thenItSaysHowManyPrimariesThatMakes() {
-        var nodes = List.of(new HostPort("a", 1), new HostPort("a", 2), new HostPort("a", 3));
+        var nodes = List.of(new HostPort("a", 1), new HostPort("a", 2));
 
-        assertThatThrownBy(() -> PlacementPlanner.place(nodes, 1, Place::of))
-                .hasMessageContaining("3 nodes with 1 replicas each make 1 primaries");
+        assertThatThrownBy(() -> PlacementPlanner.place(nodes, 0, Place::of))
+                .hasMessageContaining("2 nodes with 0 replicas each make 2 primaries");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.dunlin.node.client;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
@@ -19,13 +20,14 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.unix.UnixChannel;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a new connection becomes a client, and tells the others why not.
 ///
 /// Thread: owned by the node's loop.
-final class Admission {
+public final class Admission {
     private static final String TOO_MANY_CLIENTS = "-ERR max number of clients reached\r\n";
 
     /// As Redis 7.2 has it.
@@ -74,50 +76,78 @@ final class Admission {
         this.descriptors = descriptors;
     }
 
-    /// @param unixSocket the file through which it has come; null for TCP
-    void accept(Channel channel, boolean encrypted, @Nullable Path unixSocket) {
+    /// Makes a client of a TCP connection, or refuses it.
+    ///
+    /// @param peer the client's address; for a relayed connection it is not the channel's
+    public void accept(Channel channel, boolean encrypted, PortKind port, SocketAddress peer) {
+        if (!turnsAway(channel, encrypted, peer)) {
+            admit(
+                    new ClientSocket(
+                            channel,
+                            encrypted ? network.acceptTls(channel) : null,
+                            null,
+                            port,
+                            peer));
+        }
+    }
+
+    /// Makes a client of a connection through the Unix socket `file`, or refuses it.
+    void accept(Channel channel, Path file) {
+        if (!turnsAway(channel, false, null)) {
+            admit(new ClientSocket(channel, null, file, PortKind.ORDINARY, null));
+        }
+    }
+
+    /// Refuses a connection if protected mode or a limit forbids it.
+    ///
+    /// @param peer null for the Unix socket
+    /// @return whether it was refused
+    public boolean turnsAway(Channel channel, boolean encrypted, @Nullable SocketAddress peer) {
         if (registry.isClosed()) {
             channel.close();
-        } else if (unixSocket == null
-                && network.isProtected()
-                && !Addresses.isLocal(channel.remoteAddress())) {
+        } else if (peer != null && network.isProtected() && !Addresses.isLocal(peer)) {
             refuse(channel, encrypted, PROTECTED);
         } else if (isFull(channel)) {
             refuse(channel, encrypted, TOO_MANY_CLIENTS);
         } else {
-            stats.connectionsReceived++;
-            loop.turn();
-            TlsHandler tls = encrypted ? network.acceptTls(channel) : null;
-            var connection =
-                    new ClientConnection(
-                            registry,
-                            processor,
-                            new ClientSocket(channel, tls, unixSocket),
-                            unauthenticated,
-                            loop.steadyMs());
-            registry.add(connection.client());
-            channel.pipeline().addLast(connection);
-            if (tls != null) {
-                tls.handshakeFuture()
-                        .addListener(handshake -> {
-                            if (handshake.isSuccess()) {
-                                registry.certified(
-                                        connection.client(),
-                                        tls.peerNames(
-                                                settings.get(
-                                                        NetworkDirectives.TLS_AUTH_CLIENTS_USER)));
-                            }
-                        });
-            }
+            return false;
+        }
+        return true;
+    }
+
+    private void admit(ClientSocket socket) {
+        stats.connectionsReceived++;
+        loop.turn();
+        var connection =
+                new ClientConnection(registry, processor, socket, unauthenticated, loop.steadyMs());
+        registry.add(connection.client());
+        socket.channel().pipeline().addLast(connection);
+        TlsHandler tls = socket.tls();
+        // The Sentinel port has no users that a certificate could name.
+        if (tls != null && socket.port() != PortKind.SENTINEL) {
+            tls.handshakeFuture()
+                    .addListener(handshake -> {
+                        if (handshake.isSuccess()) {
+                            registry.certified(
+                                    connection.client(),
+                                    tls.peerNames(
+                                            settings.get(NetworkDirectives.TLS_AUTH_CLIENTS_USER)));
+                        }
+                    });
         }
     }
 
-    private boolean isFull(Channel channel) {
+    /// {@return whether there is no room for another client}
+    public boolean isFull(Channel channel) {
         // The limit is read each time, because CONFIG SET can change it.
         return registry.size() >= settings.get(Directives.MAX_CLIENTS)
                 || !registry.hasRoom()
-                || (channel instanceof UnixChannel unix
-                        && !descriptors.allows(unix.fd().intValue()));
+                || !mayKeepDescriptor(channel);
+    }
+
+    /// {@return whether the channel's file descriptor is not one of those that the node reserves for itself}
+    public boolean mayKeepDescriptor(Channel channel) {
+        return !(channel instanceof UnixChannel unix) || descriptors.allows(unix.fd().intValue());
     }
 
     private void refuse(Channel channel, boolean encrypted, String error) {

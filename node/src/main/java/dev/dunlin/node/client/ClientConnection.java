@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.durability.ReplyBarrier.Decision;
 import dev.dunlin.node.replication.PrimaryFeed;
@@ -103,8 +104,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
                         registry.nextId(),
                         this,
                         steadyMs,
-                        !processor.requiresAuthentication(),
+                        socket.port() != PortKind.SENTINEL && !processor.requiresAuthentication(),
                         registry.openAccount());
+        client.port(socket.port());
     }
 
     Client client() {
@@ -130,8 +132,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
     /// {@return whether the client still has to authenticate}
     boolean isUnauthenticated() {
-        return socket.isInHandshake()
-                || (!client.authenticated() && processor.requiresAuthentication());
+        return socket.isInHandshake() || processor.isAnonymous(client);
     }
 
     private void countUnauthenticated(long bytes) {

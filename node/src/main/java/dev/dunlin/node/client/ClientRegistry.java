@@ -32,6 +32,7 @@ public final class ClientRegistry {
 
     private BiConsumer<Client, List<String>> onCertified = (client, names) -> {};
     private long lastId;
+    private int reserved;
     private boolean closed;
 
     /// @param gone called for each client that has disconnected
@@ -90,8 +91,21 @@ public final class ClientRegistry {
         }
     }
 
+    /// {@return how many connections count towards `maxclients`}
     int size() {
-        return clients.size();
+        return clients.size() + reserved;
+    }
+
+    /// Counts a connection that is not a client of this node, because it is held or relayed.
+    public void reserve() {
+        reserved++;
+        connections.charge(CONNECTION_BYTES);
+    }
+
+    /// Undoes [#reserve].
+    public void release() {
+        reserved--;
+        connections.release(CONNECTION_BYTES);
     }
 
     public Collection<Client> all() {

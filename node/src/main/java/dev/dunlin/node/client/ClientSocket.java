@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
+import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.network.TlsHandler;
 import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
@@ -13,9 +14,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param tls null for a plain connection
 /// @param unixSocket null for TCP
-record ClientSocket(Channel channel, @Nullable TlsHandler tls, @Nullable Path unixSocket) {
+/// @param peer the client's address; for a relayed connection it is not the channel's
+record ClientSocket(
+        Channel channel,
+        @Nullable TlsHandler tls,
+        @Nullable Path unixSocket,
+        PortKind port,
+        @Nullable SocketAddress peer) {
     String peerAddress() {
-        return unixSocket == null ? text(channel.remoteAddress()) : unixSocket + ":0";
+        return unixSocket == null ? text(peer) : unixSocket + ":0";
     }
 
     String localAddress() {

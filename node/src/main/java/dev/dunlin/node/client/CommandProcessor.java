@@ -244,8 +244,7 @@ public final class CommandProcessor {
     ///
     /// @return the address after the last complete request
     long parse(Client client, RequestParser parser, long from, long to) {
-        return parser.parse(
-                requests, from, to, settings.bulkBytesMax(), !ctx.access().mustLogIn(client));
+        return parser.parse(requests, from, to, settings.bulkBytesMax(), !isAnonymous(client));
     }
 
     private void beginBatch() {
@@ -489,6 +488,10 @@ public final class CommandProcessor {
     /// {@return the steady clock at the start of this turn}
     long steadyMs() {
         return loop.steadyMs();
+    }
+
+    boolean isAnonymous(Client client) {
+        return ctx.access().isAnonymous(client);
     }
 
     boolean requiresAuthentication() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
+import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
@@ -22,14 +23,16 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Listens for clients on the plain port, the TLS port and the Unix socket, and passes them to [Admission].
+/// Listens for clients on the ports of [PortTable] and on the Unix socket, and passes them to [Admission].
 ///
 /// Thread: the node's owner calls `bind` and `close`; connections are accepted on the loop.
 public final class RespServer implements AutoCloseable {
@@ -49,6 +52,7 @@ public final class RespServer implements AutoCloseable {
     private final ChannelGroup connections;
     private @Nullable UnixListener unix;
     private volatile int port;
+    private BiConsumer<Channel, Boolean> onPrimaryPort = (channel, _) -> channel.close();
 
     public RespServer(
             NodeLoop loop,
@@ -110,7 +114,7 @@ public final class RespServer implements AutoCloseable {
         if (file != null) {
             unix =
                     UnixListener.open(
-                            bootstrap(channel -> admission.accept(channel, false, file)),
+                            bootstrap(channel -> admission.accept(channel, file)),
                             transport,
                             file,
                             settings.get(NetworkDirectives.UNIX_SOCKET_PERM),
@@ -124,10 +128,7 @@ public final class RespServer implements AutoCloseable {
     private void listen() throws IOException {
         int plain = settings.get(Directives.PORT);
         int tls = settings.get(NetworkDirectives.TLS_PORT);
-        if (plain != 0 && plain == tls) {
-            throw new IOException(
-                    "port and tls-port are both " + plain + "; set port 0 to serve only TLS");
-        }
+        List<Integer> ports = PortTable.ports(settings);
         boolean tlsCluster = settings.get(NetworkDirectives.TLS_CLUSTER);
         if (settings.get(Directives.CLUSTER_ENABLED) && (tlsCluster ? tls : plain) == 0) {
             throw new IOException(
@@ -135,9 +136,7 @@ public final class RespServer implements AutoCloseable {
                             ? "tls-cluster needs a tls-port"
                             : "a node of a cluster needs a port, or a tls-port with tls-cluster yes");
         }
-        listeners.listen(
-                settings.get(Directives.BIND),
-                Stream.of(plain, tls).filter(each -> each != 0).toList());
+        listeners.listen(settings.get(Directives.BIND), ports);
         port = NetworkDirectives.mainPort(settings);
     }
 
@@ -208,14 +207,29 @@ public final class RespServer implements AutoCloseable {
 
     private void accept(Channel channel) {
         int reached = ((InetSocketAddress) channel.parent().localAddress()).getPort();
-        boolean encrypted = reached == settings.get(NetworkDirectives.TLS_PORT);
-        if (encrypted || reached == settings.get(Directives.PORT)) {
-            transport.keepAlive(channel, settings.get(NetworkDirectives.TCP_KEEPALIVE));
-            admission.accept(channel, encrypted, null);
-        } else {
-            // The port is being closed, and may have been the one that asks for certificates.
+        PortTable.Use use = PortTable.useOf(settings, reached);
+        SocketAddress peer = channel.remoteAddress();
+        if (use == null || peer == null) {
+            // The port is being closed, and may have been the one that asks for certificates. Or
+            // the peer has left.
             channel.close();
+            return;
         }
+        transport.keepAlive(channel, settings.get(NetworkDirectives.TCP_KEEPALIVE));
+        if (use.kind() == PortKind.PRIMARY) {
+            onPrimaryPort.accept(channel, use.encrypted());
+        } else {
+            admission.accept(channel, use.encrypted(), use.kind(), peer);
+        }
+    }
+
+    public Admission admission() {
+        return admission;
+    }
+
+    /// Sets what takes the connections of the primary port, and whether each uses TLS. Call this before [#bind].
+    public void onPrimaryPort(BiConsumer<Channel, Boolean> taker) {
+        onPrimaryPort = taker;
     }
 
     /// {@return the plain port, or else that for TLS; any thread}

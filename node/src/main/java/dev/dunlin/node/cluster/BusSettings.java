@@ -4,6 +4,9 @@ package dev.dunlin.node.cluster;
 import dev.dunlin.clusterbus.BusConfig;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.VoterSet;
+import dev.dunlin.clusterbus.model.ClientEndpoints;
+import dev.dunlin.clusterbus.model.ClientEndpoints.PortPair;
+import dev.dunlin.clusterbus.model.ExternalAddress;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.node.config.Directives;
@@ -16,6 +19,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 
 /// Turns the node's directives into the configuration of the cluster bus.
 public final class BusSettings {
@@ -37,7 +41,8 @@ public final class BusSettings {
     ///
     /// @param announcedIp the address that [AnnouncedIp] found
     /// @throws IOException when the bus has no address or no port
-    public static BusConfig read(Settings settings, Network network, String announcedIp)
+    public static BusConfig read(
+            Settings settings, Network network, String announcedIp, UUID relayKey)
             throws IOException {
         boolean tls = settings.get(NetworkDirectives.TLS_CLUSTER);
         int busPort =
@@ -62,7 +67,7 @@ public final class BusSettings {
                 settings.get(Directives.CLUSTER_LINK_SENDBUF_LIMIT),
                 tls,
                 network.busGuard(),
-                engine(settings, busPort, announcedIp));
+                engine(settings, busPort, announcedIp, relayKey));
     }
 
     private static int orElse(int port, int fallback) {
@@ -70,7 +75,8 @@ public final class BusSettings {
     }
 
     /// {@return the configuration of the cluster's rules}
-    public static EngineConfig engine(Settings settings, int busPort, String announcedIp) {
+    public static EngineConfig engine(
+            Settings settings, int busPort, String announcedIp, UUID relayKey) {
         String hostname = settings.get(Directives.CLUSTER_ANNOUNCE_HOSTNAME);
         int plain =
                 orElse(
@@ -94,6 +100,7 @@ public final class BusSettings {
                 announced,
                 nodename.isEmpty() ? null : nodename,
                 location(settings),
+                endpoints(settings, relayKey),
                 settings.get(Directives.CLUSTER_NODE_TIMEOUT),
                 0,
                 settings.get(Directives.CLUSTER_FAST_FAILOVER),
@@ -120,5 +127,19 @@ public final class BusSettings {
         return Location.of(
                 slash > 0 ? text.substring(0, slash) : settings.get(Directives.AVAILABILITY_ZONE),
                 text.substring(slash + 1));
+    }
+
+    private static ClientEndpoints endpoints(Settings settings, UUID relayKey) {
+        return new ClientEndpoints(
+                new PortPair(
+                        settings.get(NetworkDirectives.PRIMARY_PORT),
+                        settings.get(NetworkDirectives.TLS_PRIMARY_PORT)),
+                new PortPair(
+                        settings.get(NetworkDirectives.SENTINEL_PORT),
+                        settings.get(NetworkDirectives.TLS_SENTINEL_PORT)),
+                ExternalAddress.parse(settings.get(Directives.CLUSTER_ANNOUNCE_EXTERNAL)),
+                NetworkDirectives.hasPrimaryPort(settings)
+                        ? relayKey
+                        : ClientEndpoints.NONE.relayKey());
     }
 }

@@ -190,6 +190,18 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         return routing.isPrimary();
     }
 
+    /// {@return whether this node is a primary with slots}
+    public boolean leadsSlots() {
+        view();
+        return routing.leadsSlots();
+    }
+
+    /// {@return whether this node has a primary port, and its shard has all slots and gives none away, as far as the bus knows}
+    public boolean isUnsharded() {
+        view();
+        return routing.isUnsharded() && leaving.isEmpty();
+    }
+
     public ClusterBus bus() {
         return bus;
     }
@@ -217,9 +229,9 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         return options.endpointType();
     }
 
-    /// {@return the ports that are reported to a client with or without TLS}
-    public ClientPorts portsFor(boolean tls) {
-        return new ClientPorts(tlsCluster, tls);
+    /// {@return the ports that are reported to a client, by the kind of its connection}
+    public ClientPorts portsFor(boolean tls, boolean external) {
+        return new ClientPorts(tlsCluster, tls, external);
     }
 
     /// Sets `cluster-preferred-endpoint-type`, `cluster-allow-reads-when-down` and `cluster-allow-pubsubshard-when-down`.
@@ -285,7 +297,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
             boolean asking,
             boolean readOnly,
             boolean channels,
-            boolean tls) {
+            ClientPorts ports) {
         ClusterView now = view();
         boolean open = now.migrating().containsKey(slot) || now.importing().containsKey(slot);
         return SlotRouter.refusal(
@@ -301,7 +313,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
                         readOnly,
                         channels),
                 options,
-                portsFor(tls));
+                ports);
     }
 
     /// {@return the attempt number of the migration of one of this node's slots} A migration that
@@ -312,8 +324,8 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
 
     /// {@return the error that sends a client to the node to which a slot of this node is being
     /// migrated}
-    public RespError askAt(int slot, NodeView target, boolean tls) {
-        return SlotRouter.redirect("ASK", slot, target, options, portsFor(tls));
+    public RespError askAt(int slot, NodeView target, ClientPorts ports) {
+        return SlotRouter.redirect("ASK", slot, target, options, ports);
     }
 
     /// {@return whether this node may serve at this instant} A primary may do so only while it has a lease; see [WriteLeaseView].
@@ -366,7 +378,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     @Override
     public void replicateFrom(NodeId primary, NodeAddress address, boolean fullSync) {
         orders.submit(() -> {
-            int port = portsFor(tlsReplication.getAsBoolean()).of(address).port();
+            int port = portsFor(tlsReplication.getAsBoolean(), false).of(address).port();
             orders.replicateFrom(primary, address.ip(), port, fullSync);
         });
     }

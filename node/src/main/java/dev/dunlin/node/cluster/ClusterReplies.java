@@ -54,7 +54,7 @@ public final class ClusterReplies {
         NodeId primary = node.primary();
         line.append(node.id())
                 .append(' ')
-                .append(ports.of(node.address()))
+                .append(ports.text(node))
                 .append(' ')
                 .append(node.flags())
                 .append(' ')
@@ -160,16 +160,17 @@ public final class ClusterReplies {
     }
 
     private static void slotsNode(
-            NodeView node, EndpointType endpoints, ClientPorts ports, ReplyWriter reply) {
+            NodeView node, EndpointType preferred, ClientPorts ports, ReplyWriter reply) {
+        EndpointType endpoints = ports.type(node, preferred);
         reply.array(4);
-        endpoint(node, endpoints, reply);
-        reply.integer(ports.of(node.address()).port());
+        endpoint(node, endpoints, ports, reply);
+        reply.integer(ports.port(node));
         reply.bulk(node.id().toString());
         Map<String, String> metadata = new LinkedHashMap<>();
         if (endpoints != EndpointType.IP) {
-            metadata.put("ip", node.address().ip());
+            metadata.put("ip", ports.ip(node));
         }
-        String hostname = node.address().hostname();
+        String hostname = ports.hostname(node);
         if (endpoints != EndpointType.HOSTNAME && hostname != null && !hostname.isEmpty()) {
             metadata.put("hostname", hostname);
         }
@@ -180,11 +181,12 @@ public final class ClusterReplies {
         });
     }
 
-    private static void endpoint(NodeView node, EndpointType endpoints, ReplyWriter reply) {
+    private static void endpoint(
+            NodeView node, EndpointType endpoints, ClientPorts ports, ReplyWriter reply) {
         if (endpoints == EndpointType.UNKNOWN_ENDPOINT) {
             reply.nil();
         } else {
-            reply.bulk(endpoints.of(node));
+            reply.bulk(ports.endpoint(node, endpoints));
         }
     }
 
@@ -230,11 +232,12 @@ public final class ClusterReplies {
     }
 
     private static void shardsNode(
-            NodeView node, EndpointType endpoints, ClientPorts ports, ReplyWriter reply) {
-        String hostname = node.address().hostname();
+            NodeView node, EndpointType preferred, ClientPorts ports, ReplyWriter reply) {
+        EndpointType endpoints = ports.type(node, preferred);
+        String hostname = ports.hostname(node);
         boolean named = hostname != null && !hostname.isEmpty();
-        int port = ports.plain(node.address());
-        int tlsPort = ports.tls(node.address());
+        int port = ports.port(node, false);
+        int tlsPort = ports.port(node, true);
         reply.map(6 + (named ? 1 : 0) + (port != 0 ? 1 : 0) + (tlsPort != 0 ? 1 : 0));
         reply.bulk("id");
         reply.bulk(node.id().toString());
@@ -247,9 +250,9 @@ public final class ClusterReplies {
             reply.integer(tlsPort);
         }
         reply.bulk("ip");
-        reply.bulk(node.address().ip());
+        reply.bulk(ports.ip(node));
         reply.bulk("endpoint");
-        endpoint(node, endpoints, reply);
+        endpoint(node, endpoints, ports, reply);
         if (named) {
             reply.bulk("hostname");
             reply.bulk(java.util.Objects.requireNonNull(hostname));

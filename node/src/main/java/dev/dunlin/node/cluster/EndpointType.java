@@ -23,7 +23,7 @@ public enum EndpointType {
     /// If we do not know the node's hostname, its address is used instead. Redis and Valkey send `?` then, which their
     /// documentation calls a mistake in the configuration. But it also happens for a moment when nodes come and go, and no
     /// client can connect to `?`.
-    String of(NodeView node) {
+    public String of(NodeView node) {
         return switch (this) {
             case IP -> node.address().ip();
             case HOSTNAME -> {

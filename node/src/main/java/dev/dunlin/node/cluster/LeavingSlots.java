@@ -29,4 +29,8 @@ final class LeavingSlots {
     boolean contains(int slot) {
         return slots.contains(slot);
     }
+
+    boolean isEmpty() {
+        return slots.isEmpty();
+    }
 }

@@ -4,6 +4,7 @@ package dev.dunlin.node.cluster;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.InSyncView;
 import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ final class RoutingTable {
     private final long serial;
     private final SlotSet stopped;
     private final boolean keepsOthers;
+    private final boolean leadsSlots;
+    private final SlotSet ofShard;
+    private final boolean unsharded;
 
     private RoutingTable(ClusterView view) {
         this.mine = view.me().slots();
@@ -36,6 +40,13 @@ final class RoutingTable {
         this.keepsOthers =
                 leadership != null && !leadership.slots().containsAll(leadership.keptSlots());
         this.plain = ok ? kept(mine, migrating) : SlotSet.EMPTY;
+        this.leadsSlots = primary && !mine.isEmpty();
+        this.ofShard = view.myShardSlots();
+        this.unsharded =
+                view.me().endpoints().primary().isOpen()
+                        && ofShard.count() == Slot.COUNT
+                        && migrating.isEmpty()
+                        && stopped.isEmpty();
     }
 
     private static SlotSet kept(SlotSet mine, Map<Integer, NodeId> migrating) {
@@ -57,6 +68,14 @@ final class RoutingTable {
         return plain.contains(slot);
     }
 
+    boolean leadsSlots() {
+        return leadsSlots;
+    }
+
+    boolean isUnsharded() {
+        return unsharded;
+    }
+
     SlotSet stopped() {
         return stopped;
     }
@@ -73,6 +92,7 @@ final class RoutingTable {
     @SuppressWarnings("ReferenceEquality") // Consecutive views share what did not change.
     private boolean fits(ClusterView view) {
         return mine == view.me().slots()
+                && ofShard == view.myShardSlots()
                 && migrating.equals(view.migrating())
                 && ok == view.health().ok()
                 && serial == view.inSync().serial()

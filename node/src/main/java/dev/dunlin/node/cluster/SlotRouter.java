@@ -97,8 +97,8 @@ final class SlotRouter {
                         + " "
                         + slot
                         + " "
-                        + options.endpointType.of(target)
+                        + ports.endpoint(target, options.endpointType)
                         + ":"
-                        + ports.of(target.address()).port());
+                        + ports.port(target));
     }
 }

@@ -15,9 +15,12 @@ import dev.dunlin.node.acl.Users;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
+import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.config.AccessDirectives;
+import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.resp.RespError;
+import java.security.MessageDigest;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +79,48 @@ public final class AccessControl {
 
     /// {@return whether the client must log in before it may do anything else}
     public boolean mustLogIn(Client client) {
-        return !client.authenticated() && users.requiresAuthentication();
+        return !client.authenticated()
+                && (client.port() == PortKind.SENTINEL
+                        ? !sentinelPassword().isEmpty()
+                        : users.requiresAuthentication());
+    }
+
+    /// {@return whether the client has the limits of an unauthenticated connection} An open Sentinel port does not lift them.
+    public boolean isAnonymous(Client client) {
+        return !client.authenticated()
+                && (client.port() == PortKind.SENTINEL || users.requiresAuthentication());
+    }
+
+    /// {@return whether AUTH without a user name has a password to check}
+    public boolean hasDefaultPassword(Client client) {
+        return client.port() == PortKind.SENTINEL
+                ? !sentinelPassword().isEmpty()
+                : users.defaultUser().rights().needsPassword();
+    }
+
+    private String sentinelPassword() {
+        return ctx.services().settings().get(NetworkDirectives.SENTINEL_PASSWORD);
+    }
+
+    /// The Sentinel port has one user. As in Redis, it accepts any password while it needs none.
+    private void logInAtSentinel(Args args, String userName, String secret) {
+        String password = sentinelPassword();
+        if (!userName.equals(User.DEFAULT)
+                || !(password.isEmpty()
+                        || MessageDigest.isEqual(
+                                secret.getBytes(ISO_8859_1), password.getBytes(UTF_8)))) {
+            note(
+                    ctx.client(),
+                    new DenialLog.Event(
+                            Denial.Reason.AUTH,
+                            context(ctx.client()),
+                            shown(args, 0),
+                            User.DEFAULT));
+            throw new CommandException(RespError.WRONG_PASS);
+        }
+        if (!password.isEmpty()) {
+            ctx.client().logIn(users.defaultUser());
+        }
     }
 
     /// Logs in the client whose command is running.
@@ -86,6 +130,10 @@ public final class AccessControl {
     public void logIn(Args args, int name, int password) {
         String userName = name == 0 ? User.DEFAULT : args.bytesAsText(name, Users.RULE_BYTES_MAX);
         String secret = args.bytesAsText(password, Users.RULE_BYTES_MAX);
+        if (ctx.client().port() == PortKind.SENTINEL) {
+            logInAtSentinel(args, userName, secret);
+            return;
+        }
         boolean internal = userName.equals(InternalSecret.USER) && ctx.services().clusterEnabled();
         if (internal && isInternalSecret(secret)) {
             ctx.client().logInInternally();

@@ -4,8 +4,11 @@ package dev.dunlin.node.command;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.acl.User;
+import dev.dunlin.node.cluster.ClientPorts;
+import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.link.ClientLink;
 import dev.dunlin.node.command.link.ClientWait;
+import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.link.UnfinishedWork;
 import dev.dunlin.node.heap.HeapAccount;
 import dev.dunlin.node.pubsub.Subscriber;
@@ -46,6 +49,9 @@ public final class Client {
     private SlotSet copying = SlotSet.EMPTY;
     private @Nullable UnfinishedWork unfinished;
     private boolean closeAfterReply;
+    private boolean dismissed;
+    private boolean crossesSlots;
+    private PortKind port = PortKind.ORDINARY;
     private boolean fromPrimary;
     private boolean replica;
     private boolean script;
@@ -107,7 +113,52 @@ public final class Client {
     /// @param command null when there is no command of that name
     public void commandStarted(@Nullable Command command, long steadyMs) {
         lastCommand = command;
+        crossesSlots = false;
         lastCommandAtMs = steadyMs;
+    }
+
+    public PortKind port() {
+        return port;
+    }
+
+    public void port(PortKind kind) {
+        port = kind;
+    }
+
+    /// {@return whether the node presents itself to this client as a server without a cluster}
+    public boolean seesStandalone() {
+        return sender().port == PortKind.PRIMARY;
+    }
+
+    /// {@return which addresses of nodes are reported to this client}
+    public ClientPorts portsIn(ClusterMember member) {
+        return member.portsFor(sender().link.usesTls(), sender().port == PortKind.EXTERNAL);
+    }
+
+    /// Notes that the running command, or the script or transaction that it is a part of, uses keys of several slots.
+    public void crossedSlots() {
+        sender().crossesSlots = true;
+    }
+
+    boolean crossesSlots() {
+        return crossesSlots;
+    }
+
+    /// Closes the connection after the replies of the commands that have run. A command that waits or is being checked gets no reply.
+    public void dismiss() {
+        ClientWait wait = blocked;
+        if (wait != null) {
+            wait.cancel();
+            blocked = null;
+        }
+        dismissed = true;
+        repliesOff = true;
+        closeAfterReply = true;
+        link.send(_ -> {});
+    }
+
+    boolean isDismissed() {
+        return dismissed;
     }
 
     public int database() {

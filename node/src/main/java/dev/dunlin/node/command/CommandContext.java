@@ -2,11 +2,13 @@
 package dev.dunlin.node.command;
 
 import dev.dunlin.formats.rdb.RdbEncoder;
+import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.link.ClientLink;
+import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.log.Effects;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.BufferShares;
@@ -18,6 +20,7 @@ import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.observe.KeySizeScan;
 import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.offheap.Entry;
+import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.Values;
 import java.nio.charset.StandardCharsets;
@@ -260,6 +263,35 @@ public final class CommandContext {
         return services.clusterEnabled() && keyspace.databases() == 1;
     }
 
+    /// {@return whether this node of a cluster treats its keys as a standalone server does} It needs a primary port for that, and a shard
+    /// that has all slots. That ends as soon as a slot begins to migrate.
+    public boolean isUnsharded() {
+        ClusterMember member = services.cluster();
+        return member != null
+                && member.isUnsharded()
+                && keyspace.moving().slots().isEmpty()
+                && keyspace.openSlots().isEmpty();
+    }
+
+    /// Asks whether the running command may do what needs all slots on one node. If so, it counts as a command over several slots.
+    public boolean claimAllSlots() {
+        if (!services.clusterEnabled() || client.fromPrimary()) {
+            return true;
+        }
+        boolean unsharded = isUnsharded();
+        if (unsharded) {
+            client.crossedSlots();
+        }
+        return unsharded;
+    }
+
+    /// {@return the subscriptions that a client takes part in} Clients of the Sentinel port must not see the messages of applications.
+    public PubSub pubSubOf(Client subscriber) {
+        return subscriber.port() == PortKind.SENTINEL
+                ? services.sentinel().subscriptions(subscriber.link().usesTls())
+                : services.pubSub();
+    }
+
     public KeySizeScan keySizes() {
         return keySizes;
     }
@@ -450,7 +482,7 @@ public final class CommandContext {
         gone.transaction().close();
         listeners.stopTracking(gone);
         if (gone.hasSubscriber()) {
-            services.pubSub().remove(gone.subscriber());
+            pubSubOf(gone).remove(gone.subscriber());
         }
     }
 

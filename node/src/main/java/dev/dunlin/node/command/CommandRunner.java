@@ -6,6 +6,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.HeapRoom;
+import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.link.UnfinishedWork;
 import dev.dunlin.node.command.log.CommandQueue;
 import dev.dunlin.node.command.log.Effects;
@@ -42,7 +43,8 @@ public final class CommandRunner {
             RespError.of(
                     "ERR the messages of this transaction or script exceed the memory for buffers; publish fewer at once, or raise DUNLIN_DIRECT");
 
-    private static final Set<String> END_A_WAIT = Set.of("MOVED", "CLUSTERDOWN", "NOPERM");
+    private static final Set<String> END_A_WAIT =
+            Set.of("MOVED", "CROSSSLOT", "CLUSTERDOWN", "NOPERM");
 
     private final CommandTable table;
     private final CommandContext ctx;
@@ -143,7 +145,7 @@ public final class CommandRunner {
         } finally {
             guards.releaseState();
         }
-        if (silent && client.wantsNoReply()) {
+        if ((silent && client.wantsNoReply()) || client.isDismissed()) {
             reply.rewind(wantedReplies);
         }
         return done;
@@ -163,12 +165,7 @@ public final class CommandRunner {
     private boolean check(
             Client client, @Nullable Command row, Args args, long unixMs, ReplyWriter reply) {
         ctx.enter(client, unixMs);
-        Command command =
-                row != null
-                        ? row
-                        : client.fromPrimary()
-                                ? table.findLogged(args)
-                                : table.find(args.address(0), args.bytes(0));
+        Command command = find(client, row, args);
         client.commandStarted(command, ctx.steadyMs());
         RespError refusal = null;
         if (command == null
@@ -231,6 +228,9 @@ public final class CommandRunner {
             waitsForRoom = false;
             return false;
         }
+        if (client.crossesSlots()) {
+            ctx.services().stats().crossSlotCommands++;
+        }
         if (log.isActive()) {
             // After reads as well: a client that has read a write of another
             // client, and then sends WAIT, waits for that write.
@@ -250,6 +250,18 @@ public final class CommandRunner {
             ctx.listeners().blockedKeys().serve(ctx, this, nowMs);
         }
         return true;
+    }
+
+    private @Nullable Command find(Client client, @Nullable Command row, Args args) {
+        if (client.port() == PortKind.SENTINEL) {
+            return ctx.services().sentinelCommands().find(args.address(0), args.bytes(0));
+        }
+        if (row != null) {
+            return row;
+        }
+        return client.fromPrimary()
+                ? table.findLogged(args)
+                : table.find(args.address(0), args.bytes(0));
     }
 
     private void writeInvalidations(Client client, ReplyWriter reply) {

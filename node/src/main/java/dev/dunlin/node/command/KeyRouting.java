@@ -94,6 +94,11 @@ public final class KeyRouting {
         if (keys == 0) {
             return null;
         }
+        if (!sameSlot && ctx.isUnsharded()) {
+            // All slots are in the same state, so the first stands for the others.
+            sameSlot = true;
+            client.crossedSlots();
+        }
         boolean channels = has(client, command, Flag.PUBSUB);
         NodeView target =
                 client.readOnly() && sameSlot && !channels && !writes(client, command)
@@ -103,7 +108,7 @@ public final class KeyRouting {
         if (target != null && missing(ctx, client, command, args) > 0) {
             return missing < keys
                     ? RespError.TRY_AGAIN
-                    : member.askAt(firstSlot, target, client.sender().link().usesTls());
+                    : member.askAt(firstSlot, target, client.portsIn(member));
         }
         boolean readOnly =
                 client.readOnly()
@@ -119,7 +124,7 @@ public final class KeyRouting {
                 client.asking() || command.has(Flag.ASKING),
                 readOnly || shardChannels,
                 channels,
-                client.sender().link().usesTls());
+                client.portsIn(member));
     }
 
     /// {@return whether this node is a replica that may have deleted keys of the slot because they have migrated}

@@ -13,6 +13,7 @@ import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.sentinel.Sentinel;
 import dev.dunlin.node.stored.ConfigurationStore;
 import dev.dunlin.node.tracking.Tracking;
 import java.time.Instant;
@@ -69,6 +70,12 @@ public interface NodeServices {
     Collection<Client> clients();
 
     CommandTable commands();
+
+    /// {@return the commands of the Sentinel port}
+    CommandTable sentinelCommands();
+
+    /// {@return the node in its part as a Sentinel}
+    Sentinel sentinel();
 
     /// {@return the values of all directives}
     Settings settings();

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import dev.dunlin.node.acl.Need;
 import dev.dunlin.node.acl.User;
 import dev.dunlin.node.command.args.NativeCopy;
+import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.Subscriber;
 import java.util.List;
@@ -21,7 +22,10 @@ public final class Revocation {
     public static void enforce(CommandContext ctx, Set<User> changed) {
         for (Client client : List.copyOf(ctx.services().clients())) {
             User user = ctx.access().userOf(client);
-            if (!client.fromPrimary() && changed.contains(user) && !mayStay(ctx, client, user)) {
+            if (!client.fromPrimary()
+                    && client.port() != PortKind.SENTINEL
+                    && changed.contains(user)
+                    && !mayStay(ctx, client, user)) {
                 ctx.disconnect(client);
             }
         }

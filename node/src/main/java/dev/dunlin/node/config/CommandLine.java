@@ -28,6 +28,12 @@ public record CommandLine(int nodes, Settings settings) {
             List.of(
                     Directives.PORT,
                     NetworkDirectives.TLS_PORT,
+                    NetworkDirectives.PRIMARY_PORT,
+                    NetworkDirectives.TLS_PRIMARY_PORT,
+                    NetworkDirectives.SENTINEL_PORT,
+                    NetworkDirectives.TLS_SENTINEL_PORT,
+                    NetworkDirectives.EXTERNAL_PORT,
+                    NetworkDirectives.TLS_EXTERNAL_PORT,
                     Directives.HTTP_PORT,
                     Directives.CLUSTER_PORT,
                     Directives.CLUSTER_ANNOUNCE_PORT,

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 /// A row is all that a directive needs to be read, shown, changed and written back, and to be described in docs/configuration.md. The unit of
 /// its value is in the text.
 public final class Directives {
+    public static final int CLUSTER_DATABASES_MAX = 1024;
+
     private static final int MAX = Integer.MAX_VALUE;
     private static final List<Topic> TOPICS = new ArrayList<>();
 
@@ -241,8 +243,8 @@ public final class Directives {
 
     public static final Setting<Boolean> CLUSTER_ENABLED = CLUSTER.fixed("cluster-enabled", yesNo(), false,
             "be a node of a cluster");
-    public static final Setting<Integer> CLUSTER_DATABASES = CLUSTER.fixed("cluster-databases", integer(1, 1024), 1,
-            "number of databases of a cluster node; all nodes should have the same number. As in Valkey");
+    public static final Setting<Integer> CLUSTER_DATABASES = CLUSTER.fixed("cluster-databases", integer(1, CLUSTER_DATABASES_MAX), 1,
+            "number of databases of a cluster node; all nodes should have the same number. With a primary port, 1 stands for `databases`. As in Valkey");
     public static final Setting<Integer> CLUSTER_SLOT_MIGRATION_LOG_MAX_LEN = CLUSTER.mutable("cluster-slot-migration-log-max-len", integer(0, MAX), 1000,
             "finished slot migrations that CLUSTER GETSLOTMIGRATIONS still lists. As in Valkey");
     public static final Setting<List<String>> CLUSTER_SLOT_STATS = CLUSTER.mutable("cluster-slot-stats-enabled", SpecialTypes.slotMetrics(), List.of(),
@@ -263,6 +265,8 @@ public final class Directives {
             "a readable node name, which other nodes learn too");
     public static final Setting<String> CLUSTER_ANNOUNCE_LOCATION = CLUSTER.mutable("cluster-announce-location", text("`zone/machine`", SpecialTypes::location), "",
             "where the node runs, so that lossless mode can spread keepers; an empty zone stands for `availability-zone`, an empty machine for the IP address. Not in Redis");
+    public static final Setting<String> CLUSTER_ANNOUNCE_EXTERNAL = CLUSTER.mutable("cluster-announce-external", text("`host:port`", SpecialTypes::externalAddress), "",
+            "where clients outside the cluster's network reach this node's `external-port`; empty for the usual address. Not in Redis");
     public static final Setting<Integer> CLUSTER_ANNOUNCE_PORT = CLUSTER.mutable("cluster-announce-port", integer(0, 65535), 0,
             "port announced to clients; 0 for `port`");
     public static final Setting<Integer> CLUSTER_ANNOUNCE_TLS_PORT = CLUSTER.mutable("cluster-announce-tls-port", integer(0, 65535), 0,

@@ -37,6 +37,25 @@ public final class NetworkDirectives {
     public static final Setting<String> CLUSTER_BUS_SECRET_FILE = SOCKETS.mutable("cluster-bus-secret-file", text(), "",
             "file with secrets, one on each line; another node must know one of them to use the cluster bus. Not in Redis");
 
+    private static final Topic FURTHER_PORTS = new Topic("Further ports of a cluster node");
+
+    public static final Setting<Integer> PRIMARY_PORT = FURTHER_PORTS.fixed("primary-port", integer(0, 65535), 0,
+            "port that leads to the current primary, for [clients without cluster support](one-shard.md); 0 for none. Not in Redis");
+    public static final Setting<Integer> TLS_PRIMARY_PORT = FURTHER_PORTS.fixed("tls-primary-port", integer(0, 65535), 0,
+            "`primary-port` with TLS. Not in Redis");
+    public static final Setting<Integer> SENTINEL_PORT = FURTHER_PORTS.fixed("sentinel-port", integer(0, 65535), 0,
+            "port that answers as a Sentinel and gives no access to data; 0 for none. It needs a primary port. Not in Redis");
+    public static final Setting<Integer> TLS_SENTINEL_PORT = FURTHER_PORTS.fixed("tls-sentinel-port", integer(0, 65535), 0,
+            "`sentinel-port` with TLS. Not in Redis");
+    public static final Setting<String> SENTINEL_PRIMARY_NAME = FURTHER_PORTS.mutable("sentinel-primary-name", text("name without spaces", SpecialTypes::primaryName), "mymaster",
+            "the name under which SENTINEL lists the primary. Not in Redis");
+    public static final Setting<String> SENTINEL_PASSWORD = FURTHER_PORTS.mutable("sentinel-password", secret(), "",
+            "password of the Sentinel port; empty for none. Not in Redis");
+    public static final Setting<Integer> EXTERNAL_PORT = FURTHER_PORTS.fixed("external-port", integer(0, 65535), 0,
+            "port whose clients get the `cluster-announce-external` address of each node; 0 for none. Not in Redis");
+    public static final Setting<Integer> TLS_EXTERNAL_PORT = FURTHER_PORTS.fixed("tls-external-port", integer(0, 65535), 0,
+            "`external-port` with TLS. Not in Redis");
+
     private static final Topic TLS = new Topic("TLS");
 
     public static final Setting<Integer> TLS_PORT = TLS.mutable("tls-port", integer(0, 65535), 0,
@@ -102,6 +121,11 @@ public final class NetworkDirectives {
         return plain != 0 ? plain : settings.get(TLS_PORT);
     }
 
+    /// {@return whether the node has a primary port, with or without TLS}
+    public static boolean hasPrimaryPort(Settings settings) {
+        return settings.get(PRIMARY_PORT) != 0 || settings.get(TLS_PRIMARY_PORT) != 0;
+    }
+
     /// {@return the file that a directive names, or null} As in Redis, a relative path starts at `dir`.
     public static @Nullable Path path(Settings settings, Setting<String> directive) {
         return settings.get(directive).isEmpty() ? null : settings.path(directive);
@@ -114,7 +138,7 @@ public final class NetworkDirectives {
 
     /// {@return those that a node obeys, by topic}
     static List<Topic> topics() {
-        return List.of(SOCKETS, TLS);
+        return List.of(SOCKETS, FURTHER_PORTS, TLS);
     }
 
     // spotless:off

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.config;
 
+import dev.dunlin.clusterbus.model.ExternalAddress;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.formats.codec.ConfigWords;
 import dev.dunlin.node.config.SettingTypes.Single;
@@ -72,6 +73,22 @@ final class SpecialTypes {
         if (!text.isEmpty() && text.indexOf('/') < 0) {
             throw new IllegalArgumentException(
                     "a location is zone/machine, such as eu-1a/host-7; either part may be empty");
+        }
+        return text;
+    }
+
+    static String externalAddress(String text) {
+        if (!text.isEmpty() && ExternalAddress.parse(text) == null) {
+            throw new IllegalArgumentException(
+                    "an external address is host:port, such as db.example.com:30001 or [2001:db8::1]:6379");
+        }
+        return text;
+    }
+
+    static String primaryName(String text) {
+        if (!text.matches("[A-Za-z0-9._-]{1,255}")) {
+            throw new IllegalArgumentException(
+                    "the name must have 1 to 255 letters, digits, dots, hyphens or underscores");
         }
         return text;
     }

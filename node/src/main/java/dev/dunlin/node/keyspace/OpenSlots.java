@@ -48,6 +48,10 @@ public final class OpenSlots {
         }
     }
 
+    public boolean isEmpty() {
+        return marks.isEmpty();
+    }
+
     public void clear() {
         marks.clear();
     }

@@ -97,6 +97,11 @@ public final class Network {
         return outgoing(settings.get(NetworkDirectives.TLS_CLUSTER));
     }
 
+    /// {@return a socket for relaying a client to the primary} It has no TLS, because the client's own passes through it.
+    public Channel forRelay() {
+        return outgoing(false);
+    }
+
     private Channel outgoing(boolean encrypted) {
         Channel channel = transport.channelFactory().newChannel();
         transport.keepAlive(channel, settings.get(NetworkDirectives.TCP_KEEPALIVE));

@@ -27,7 +27,11 @@ record TlsOptions(
 
     /// {@return whether any connection uses TLS}
     static boolean areNeeded(Settings settings) {
-        return settings.get(NetworkDirectives.TLS_PORT) != 0 || betweenNodes(settings);
+        return settings.get(NetworkDirectives.TLS_PORT) != 0
+                || settings.get(NetworkDirectives.TLS_PRIMARY_PORT) != 0
+                || settings.get(NetworkDirectives.TLS_SENTINEL_PORT) != 0
+                || settings.get(NetworkDirectives.TLS_EXTERNAL_PORT) != 0
+                || betweenNodes(settings);
     }
 
     private static boolean betweenNodes(Settings settings) {

@@ -103,6 +103,7 @@ public interface InfoFacts {
             int tracking,
             int subscribed,
             int withTimeout,
+            int onPrimaryPort,
             Awaited awaited) {}
 
     /// Keys that clients wait for or watch. Each counts once.
@@ -254,6 +255,7 @@ public interface InfoFacts {
             long writes,
             long inputOverruns,
             long outputOverruns,
+            long crossSlotCommands,
             Denied denied,
             Loop loop) {}
 

@@ -153,7 +153,8 @@ public final class InfoSections {
                 .field("clients_in_timeout_table", clients.withTimeout())
                 .field("total_watched_keys", clients.awaited().watched())
                 .field("total_blocking_keys", clients.awaited().blocking())
-                .field("total_blocking_keys_on_nokey", clients.awaited().blockingUnlessDeleted());
+                .field("total_blocking_keys_on_nokey", clients.awaited().blockingUnlessDeleted())
+                .field("primary_port_clients", clients.onPrimaryPort());
     }
 
     private static void memory(InfoText text, InfoFacts.Memory memory) {
@@ -281,7 +282,8 @@ public final class InfoSections {
                 .field("acl_access_denied_cmd", denied.commands())
                 .field("acl_access_denied_key", denied.keys())
                 .field("acl_access_denied_channel", denied.channels())
-                .field("acl_access_denied_db", denied.databases());
+                .field("acl_access_denied_db", denied.databases())
+                .field("cross_slot_commands", stats.crossSlotCommands());
     }
 
     private static void loop(InfoText text, InfoFacts.Loop loop) {

@@ -18,6 +18,7 @@ import dev.dunlin.node.network.Network;
 import dev.dunlin.node.replication.SnapshotCut;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ final class ClusterMembership implements AutoCloseable {
     private final ClusterOrders orders;
     private final Incarnation incarnation;
     private final Executor background;
+    private final UUID relayKey = UUID.randomUUID();
     private volatile @Nullable ClusterMember member;
 
     /// The value of `cluster-announce-ip`, and the address that it resolved to.
@@ -72,7 +74,7 @@ final class ClusterMembership implements AutoCloseable {
         HostStatus status = orders.restore(loaded);
         String name = settings.get(Directives.CLUSTER_ANNOUNCE_IP);
         String ip = AnnouncedIp.ofSystem().find(name);
-        BusConfig config = BusSettings.read(settings, network, ip);
+        BusConfig config = BusSettings.read(settings, network, ip, relayKey);
         ClusterMember joined =
                 ClusterMember.join(
                         config,
@@ -99,7 +101,7 @@ final class ClusterMembership implements AutoCloseable {
     /// CONFIG SET has changed something that the cluster's rules depend on.
     private void configure(ClusterMember joined, int busPort) {
         lookUpIfNew(() -> configure(joined, busPort));
-        EngineConfig changed = BusSettings.engine(settings, busPort, announcedIp);
+        EngineConfig changed = BusSettings.engine(settings, busPort, announcedIp, relayKey);
         configureRouting(joined);
         loop.watchPauses(changed.leaseMs(), joined::wasFrozen);
         joined.bus().configure(changed);

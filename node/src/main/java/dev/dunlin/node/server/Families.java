@@ -24,6 +24,8 @@ import dev.dunlin.node.command.list.BlockingListCommands;
 import dev.dunlin.node.command.list.ListCommands;
 import dev.dunlin.node.command.pubsub.PubSubCommands;
 import dev.dunlin.node.command.scripting.Scripting;
+import dev.dunlin.node.command.sentinel.SentinelCommands;
+import dev.dunlin.node.command.sentinel.SentinelPortCommands;
 import dev.dunlin.node.command.server.AppendOnlyCommands;
 import dev.dunlin.node.command.server.CommandCommands;
 import dev.dunlin.node.command.server.ConfigCommands;
@@ -109,7 +111,34 @@ public final class Families {
                 DebugCommands.table(),
                 ClusterCommands.table(),
                 ReplicationCommands.table(),
+                SentinelCommands.table(),
                 MigrationCommands.table(),
                 Scripting.table());
+    }
+
+    /// {@return the commands of the Sentinel port} None of them reads data, or shows or affects other clients.
+    static synchronized List<List<Command>> ofSentinelPort() {
+        List<Command> ofClient =
+                only(
+                        ClientCommands.table().getFirst().subcommands(),
+                        "getname",
+                        "id",
+                        "setinfo",
+                        "setname");
+        return List.of(
+                SentinelCommands.table(),
+                SentinelPortCommands.table(),
+                only(ConnectionCommands.table(), "auth", "hello", "ping", "quit"),
+                only(
+                        PubSubCommands.table(),
+                        "subscribe",
+                        "psubscribe",
+                        "unsubscribe",
+                        "punsubscribe"),
+                List.of(Command.container("client", -2, "", ofClient)));
+    }
+
+    private static List<Command> only(List<Command> rows, String... names) {
+        return rows.stream().filter(row -> List.of(names).contains(row.shortName())).toList();
     }
 }

@@ -236,6 +236,7 @@ public final class Node implements AutoCloseable {
         var keepIncarnation = new AtomicReference<Runnable>(() -> {});
         parts.loop.callAll(
                 parts.clients::close,
+                parts.primaryPort::close,
                 parts.slotMigrator::close,
                 parts.persistence::close,
                 () -> keepIncarnation.set(parts.incarnation.atShutdown()),

@@ -35,6 +35,7 @@ final class NodeDuties {
                 .add("slot migrations", parts.slotMigrator::checkProgress)
                 .add("shutdown", () -> parts.shutdown.check(parts.loop.steadyMs()))
                 .add("held commands", parts::retryHeld)
+                .add("the primary port", parts.primaryPort::tick)
                 .add("blocked clients", () -> checkBlocked(parts))
                 .add("slow readers", this::dropSlowReaders)
                 .add("idle clients", () -> idleClients.tick(parts.loop.steadyMs()))

@@ -12,6 +12,7 @@ import dev.dunlin.node.command.Guards;
 import dev.dunlin.node.command.KeyRouting;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
+import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.durability.PrimaryLease;
 import dev.dunlin.node.lossless.StopLimit;
@@ -151,7 +152,7 @@ final class NodeGuards implements Guards, PrimaryLease {
 
     @Override
     public boolean mustWait(CommandContext ctx, Client client, Command command, Args args) {
-        if (client.fromPrimary() || client.replica()) {
+        if (client.fromPrimary() || client.replica() || client.port() == PortKind.SENTINEL) {
             return false;
         }
         long steadyMs = ctx.steadyMs();
@@ -235,6 +236,51 @@ final class NodeGuards implements Guards, PrimaryLease {
     @Override
     public @Nullable RespError refusal(
             CommandContext ctx, Client client, Command command, Args args) {
+        PortKind port = client.port();
+        if (port == PortKind.SENTINEL) {
+            return refusalAtSentinel(ctx, client, command);
+        }
+        RespError refusal = refusalOfNode(ctx, client, command, args);
+        if (port == PortKind.PRIMARY && mustReconnect(refusal)) {
+            client.dismiss();
+            return RespError.CLUSTER_DOWN;
+        }
+        return refusal;
+    }
+
+    /// Clients of the primary port do not know the errors of a failover, but all of them reconnect.
+    private boolean mustReconnect(@Nullable RespError refusal) {
+        return member == null
+                || !member.leadsSlots()
+                || (refusal != null && refusal.prefix().equals(RespError.CLUSTER_DOWN.prefix()));
+    }
+
+    /// The Sentinel port has its own table of commands and no users, and does not depend on the data.
+    private static @Nullable RespError refusalAtSentinel(
+            CommandContext ctx, Client client, Command command) {
+        if (ctx.access().mustLogIn(client) && !command.has(Flag.NO_AUTH)) {
+            return RespError.NO_AUTH;
+        }
+        RespError subscribed = refusalOfSubscriber(client, command);
+        return subscribed != null ? subscribed : refusalWhileBusy(ctx, command);
+    }
+
+    private static @Nullable RespError refusalOfSubscriber(Client client, Command command) {
+        return client.isSubscribed()
+                        && !client.resp3()
+                        && !MAY_FOLLOW_SUBSCRIBE.contains(command.name())
+                ? RespError.notWhileSubscribed(command.name())
+                : null;
+    }
+
+    private static @Nullable RespError refusalWhileBusy(CommandContext ctx, Command command) {
+        return ctx.busyScript().isRunning() && !command.has(Flag.ALLOW_BUSY)
+                ? ctx.busyScript().error()
+                : null;
+    }
+
+    private @Nullable RespError refusalOfNode(
+            CommandContext ctx, Client client, Command command, Args args) {
         if (client.fromPrimary()) {
             return null;
         }
@@ -285,10 +331,9 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (roleError != null) {
             return roleError;
         }
-        if (client.isSubscribed()
-                && !client.resp3()
-                && !MAY_FOLLOW_SUBSCRIBE.contains(command.name())) {
-            return RespError.notWhileSubscribed(command.name());
+        RespError subscribed = refusalOfSubscriber(client, command);
+        if (subscribed != null) {
+            return subscribed;
         }
         if (!settings.servesStaleData()
                 && !state.isDataCurrent()
@@ -298,9 +343,7 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (state.isLoading() && routing.lacks(client, command, Flag.LOADING)) {
             return RespError.LOADING;
         }
-        return ctx.busyScript().isRunning() && !command.has(Flag.ALLOW_BUSY)
-                ? ctx.busyScript().error()
-                : null;
+        return refusalWhileBusy(ctx, command);
     }
 
     /// {@return the primary's address as an error, if the client follows redirections and should use its command there; else null}

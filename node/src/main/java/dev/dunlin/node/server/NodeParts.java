@@ -51,10 +51,12 @@ import dev.dunlin.node.persistence.Snapshots;
 import dev.dunlin.node.persistence.StartUp;
 import dev.dunlin.node.persistence.aof.Disk;
 import dev.dunlin.node.pubsub.PubSub;
+import dev.dunlin.node.relay.PrimaryPort;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.ReplicationConfig;
 import dev.dunlin.node.replication.ReplicationLog;
 import dev.dunlin.node.resp.ReplyWriter;
+import dev.dunlin.node.sentinel.Sentinel;
 import dev.dunlin.node.stored.ConfigurationStore;
 import dev.dunlin.node.stored.StoredLibraries;
 import dev.dunlin.node.tracking.Tracking;
@@ -98,6 +100,7 @@ final class NodeParts {
     final KeyspaceStats stats = new KeyspaceStats();
     final HeapAccount heap = HeapAccount.ofNode();
     final CommandTable commands = new CommandTable(Families.all());
+    final CommandTable sentinelCommands = new CommandTable(Families.ofSentinelPort());
     final Observation observation;
     final Keyspace keyspace;
     final PubSub pubSub;
@@ -140,6 +143,8 @@ final class NodeParts {
     final Network network;
     final BusyClients busyClients;
     final RespServer server;
+    final PrimaryPort primaryPort;
+    final Sentinel sentinel;
     private final TurnReplies replies;
 
     // Health and shutdown
@@ -247,6 +252,17 @@ final class NodeParts {
 
         server = new RespServer(loop, transport, settings, network, clients, processor, stats);
         undo.addFirst(server::close);
+        primaryPort =
+                new PrimaryPort(
+                        loop,
+                        settings,
+                        network,
+                        server.admission(),
+                        clients,
+                        membership::member,
+                        policy);
+        server.onPrimaryPort(primaryPort::accept);
+        sentinel = new Sentinel(loop, settings, network::toPeer, pubSub, this::newPubSub);
         health = new NodeHealth(loop::idleMs);
         http = Endpoints.open(transport, loop, context, health, network::certificates);
         if (http != null) {
@@ -255,6 +271,13 @@ final class NodeParts {
     }
 
     private Keyspace newKeyspace() {
+        if (NetworkDirectives.hasPrimaryPort(settings)
+                && settings.get(Directives.CLUSTER_DATABASES) == 1) {
+            // Applications expect the databases of a standalone server.
+            settings.set(
+                    Directives.CLUSTER_DATABASES,
+                    Math.min(settings.get(Directives.DATABASES), Directives.CLUSTER_DATABASES_MAX));
+        }
         return new Keyspace(
                 allocator(),
                 settings.get(clustered ? Directives.CLUSTER_DATABASES : Directives.DATABASES),
@@ -486,6 +509,8 @@ final class NodeParts {
             stats.leaseWaits.end(loop.steadyMs());
         }
         replies.retry();
+        primaryPort.update();
+        sentinel.update(membership.member());
         held.retry();
     }
 

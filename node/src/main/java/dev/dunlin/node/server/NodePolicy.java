@@ -7,6 +7,7 @@ import dev.dunlin.node.command.KeyRouting;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.lossless.InSyncMember;
+import dev.dunlin.node.relay.PrimaryPort;
 import dev.dunlin.node.replication.Failover;
 import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.Replication;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// disk and memory.
 ///
 /// Thread: called on the node's loop.
-final class NodePolicy implements NodeState {
+final class NodePolicy implements NodeState, PrimaryPort.Host {
     private final KeyRouting routing = new KeyRouting();
     private final NodeParts parts;
 
@@ -142,5 +143,15 @@ final class NodePolicy implements NodeState {
                                 (database, its, key) ->
                                         parts.migrator.isSending(database, its.copy(key))))
                 || parts.slotMigrator.holds(client, command, args);
+    }
+
+    @Override
+    public boolean leadsData() {
+        return !isReplica() && !isLoading();
+    }
+
+    @Override
+    public boolean mayWrite() {
+        return parts.guards.mayServe() && mayChangeLosslessData();
     }
 }

@@ -26,6 +26,7 @@ final class RoleListener implements ReplicatedDataSet.Listener {
         parts.slotMigrator.roleChanged();
         if (!primary) {
             if (parts.clustered) {
+                parts.primaryPort.update();
                 // Clients that wait for keys get MOVED now, and not at the next tick.
                 NodeDuties.checkBlocked(parts);
             }

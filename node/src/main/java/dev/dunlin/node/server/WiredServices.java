@@ -19,6 +19,7 @@ import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.Replication;
+import dev.dunlin.node.sentinel.Sentinel;
 import dev.dunlin.node.stored.ConfigurationStore;
 import dev.dunlin.node.tracking.Tracking;
 import java.time.Instant;
@@ -218,5 +219,15 @@ final class WiredServices implements NodeServices {
     @Override
     public void writeStoredLibraries() {
         parts.writeStoredLibraries();
+    }
+
+    @Override
+    public CommandTable sentinelCommands() {
+        return parts.sentinelCommands;
+    }
+
+    @Override
+    public Sentinel sentinel() {
+        return parts.sentinel;
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /// Where clients are sent when redirects prefer hostnames.
 class EndpointTypeTest {
-    private static final ClientPorts PLAIN = new ClientPorts(false, false);
+    private static final ClientPorts PLAIN = new ClientPorts(false, false, false);
     private static final int SLOT_OF_THE_THIRD = 16_000;
 
     private static ClusterView view(EngineConfig config) {

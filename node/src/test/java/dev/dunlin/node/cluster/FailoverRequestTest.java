@@ -3,6 +3,7 @@ package dev.dunlin.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
@@ -59,7 +60,8 @@ class FailoverRequestTest {
                         0,
                         0,
                         0,
-                        null);
+                        null,
+                        ClientEndpoints.NONE);
         var answer = new CompletableFuture<String>();
         FailoverRequest.send(
                 loop,

@@ -3,6 +3,7 @@ package dev.dunlin.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClusterHealth;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.InSyncView;
@@ -53,7 +54,8 @@ class HandOverTest {
                 0,
                 1,
                 1,
-                null);
+                null,
+                ClientEndpoints.NONE);
     }
 
     private static NodeView replica(NodeId id, String ip, long offset) {

@@ -28,6 +28,7 @@ import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.node.sentinel.Sentinel;
 import dev.dunlin.node.server.Families;
 import dev.dunlin.node.stored.ConfigurationStore;
 import dev.dunlin.node.tracking.Tracking;
@@ -512,5 +513,15 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     public void close() {
         clients.forEach(context::clientGone);
         keyspace.close();
+    }
+
+    @Override
+    public CommandTable sentinelCommands() {
+        throw new UnsupportedOperationException("the harness has no ports");
+    }
+
+    @Override
+    public Sentinel sentinel() {
+        throw new UnsupportedOperationException("the harness has no other nodes");
     }
 }

@@ -17,6 +17,8 @@ public record ClusterSettings(
         long nodeTimeoutMs,
         Map<String, String> directives,
         Options options) {
+    private static final int PRIMARY_PORT_OFFSET = 12_000;
+
     /// How the nodes are run.
     ///
     /// @param clustered false for a single node without cluster mode
@@ -31,9 +33,10 @@ public record ClusterSettings(
             List<String> launcher,
             Durability durability) {}
 
-    /// Checks the bounds: it takes at least three primaries to agree on a failure.
+    /// Checks the bounds: it takes three primaries, or one shard with three nodes, to agree on a failure.
     public ClusterSettings {
-        if ((options.clustered() && primaries < 3)
+        boolean hasMajority = primaries >= 3 || (primaries == 1 && replicas >= 2);
+        if ((options.clustered() && !hasMajority)
                 || primaries > 20
                 || replicas < 0
                 || replicas > 5) {
@@ -42,7 +45,7 @@ public record ClusterSettings(
                             + primaries
                             + " primaries (3 to 20), "
                             + replicas
-                            + " replicas (0 to 5)");
+                            + " replicas (0 to 5); one primary needs at least 2 replicas");
         }
         if (nodeTimeoutMs < 200 || nodeTimeoutMs > 60_000) {
             throw new IllegalArgumentException(
@@ -114,6 +117,16 @@ public record ClusterSettings(
     /// {@return whether the shards are in lossless mode}
     public boolean isLossless() {
         return options.durability() == Durability.LOSSLESS;
+    }
+
+    /// {@return whether this is a cluster with one shard, whose nodes all vote and have a primary port}
+    public boolean isOneShard() {
+        return options.clustered() && primaries == 1;
+    }
+
+    /// {@return the primary port of the node with this client port}
+    public static int primaryPortOf(int port) {
+        return port + PRIMARY_PORT_OFFSET;
     }
 
     /// {@return the number of nodes}

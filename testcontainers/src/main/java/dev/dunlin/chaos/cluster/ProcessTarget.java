@@ -15,7 +15,7 @@ final class ProcessTarget extends LocalTarget {
     /// The cluster bus listens this far above the client port.
     private static final int BUS_OFFSET = 10_000;
 
-    /// Both ports are below the range that the kernel assigns to clients, so a node gets them again after a restart.
+    /// All ports of a node are below the range that the kernel assigns to clients, so a node gets them again after a restart.
     /// The tests of other modules, which may run at the same time, take the ports up to 18000.
     private static final int PORT_MIN = 18_001;
 
@@ -33,10 +33,14 @@ final class ProcessTarget extends LocalTarget {
     InetSocketAddress allocateAddress(String name) {
         return new SplittableRandom()
                 .ints(200, PORT_MIN, PORT_MAX + 1)
-                .filter(port -> ports.add(port) && isFree(port) && isFree(port + BUS_OFFSET))
+                .filter(port ->
+                        ports.add(port)
+                                && isFree(port)
+                                && isFree(port + BUS_OFFSET)
+                                && isFree(ClusterSettings.primaryPortOf(port)))
                 .mapToObj(port -> new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port))
                 .findFirst()
-                .orElseThrow(() -> new HarnessException("no pair of free ports on loopback"));
+                .orElseThrow(() -> new HarnessException("no free ports on loopback"));
     }
 
     @Override

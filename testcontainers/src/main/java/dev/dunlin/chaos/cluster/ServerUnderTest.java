@@ -85,6 +85,11 @@ public record ServerUnderTest(ServerKind kind, String label, Path executable) {
         directive(command, "cluster-allow-replica-migration", "no");
         // The primary is still empty, so a sync need not wait for other replicas to join it.
         directive(command, "repl-diskless-sync-delay", "0");
+        if (settings.isOneShard()) {
+            directive(command, "cluster-voters", "all");
+            directive(
+                    command, "primary-port", Integer.toString(ClusterSettings.primaryPortOf(port)));
+        }
         settings.directives().forEach((name, value) -> directive(command, name, value));
         return command;
     }

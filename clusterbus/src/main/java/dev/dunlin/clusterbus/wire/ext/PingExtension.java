@@ -9,4 +9,5 @@ public sealed interface PingExtension
                 ShardIdExt,
                 InternalSecretExt,
                 HistoryExt,
-                LocationExt {}
+                LocationExt,
+                EndpointsExt {}

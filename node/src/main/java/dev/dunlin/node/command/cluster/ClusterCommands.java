@@ -113,6 +113,7 @@ public final class ClusterCommands {
     }
 
     static ClusterMember member(CommandContext ctx) {
+        CommandException.check(!ctx.client().seesStandalone(), RespError.CLUSTER_DISABLED);
         ClusterMember member = ctx.services().cluster();
         if (member == null) {
             // A node joins its cluster when it has loaded its data.
@@ -304,7 +305,7 @@ public final class ClusterCommands {
     }
 
     private static ClientPorts ports(CommandContext ctx) {
-        return member(ctx).portsFor(ctx.client().sender().link().usesTls());
+        return ctx.client().portsIn(member(ctx));
     }
 
     private static void verbatim(ReplyWriter reply, String text) {

@@ -17,6 +17,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Reach;
 import dev.dunlin.node.command.args.Secrets;
+import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.command.support.ModuleList;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Version;
@@ -55,7 +56,7 @@ public final class ConnectionCommands {
         }
         if (args.count() == 3) {
             ctx.access().logIn(args, 1, 2);
-        } else if (!ctx.access().users().defaultUser().rights().needsPassword()) {
+        } else if (!ctx.access().hasDefaultPassword(ctx.client())) {
             throw new CommandException(RespError.NO_PASSWORD_SET);
         } else {
             ctx.access().logIn(args, 0, 1);
@@ -116,7 +117,8 @@ public final class ConnectionCommands {
         Client client = ctx.client();
         NodeServices services = ctx.services();
         String zone = services.settings().get(Directives.AVAILABILITY_ZONE);
-        reply.map(zone.isEmpty() ? 7 : 8);
+        boolean sentinel = client.port() == PortKind.SENTINEL;
+        reply.map(sentinel ? 6 : zone.isEmpty() ? 7 : 8);
         reply.bulk("server");
         reply.bulk("redis");
         reply.bulk("version");
@@ -126,7 +128,14 @@ public final class ConnectionCommands {
         reply.bulk("id");
         reply.integer(client.id());
         reply.bulk("mode");
-        reply.bulk(services.clusterEnabled() ? "cluster" : "standalone");
+        if (sentinel) {
+            reply.bulk("sentinel");
+            reply.bulk("modules");
+            reply.array(0);
+            return;
+        }
+        reply.bulk(
+                services.clusterEnabled() && !client.seesStandalone() ? "cluster" : "standalone");
         reply.bulk("role");
         reply.bulk(services.replication().primary().isPresent() ? "replica" : "master");
         reply.bulk("modules");

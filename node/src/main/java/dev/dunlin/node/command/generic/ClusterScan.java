@@ -5,6 +5,7 @@ import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.node.cluster.ClientPorts;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
@@ -37,10 +38,10 @@ final class ClusterScan {
     private final ClusterView view;
     private final Database database;
     private final String me;
-    private final boolean tls;
+    private final ClientPorts ports;
 
-    private ClusterScan(ClusterMember member, Database database, String runId, boolean tls) {
-        this.tls = tls;
+    private ClusterScan(ClusterMember member, Database database, String runId, ClientPorts ports) {
+        this.ports = ports;
         this.member = member;
         this.view = member.view();
         this.database = database;
@@ -59,7 +60,7 @@ final class ClusterScan {
                         member,
                         ctx.database(),
                         ctx.services().observation().runId(),
-                        ctx.client().link().usesTls());
+                        ctx.client().portsIn(member));
         ClusterCursor next = scan.next(args, options, found);
         found.keep(ctx, options);
         reply.array(2);
@@ -103,7 +104,7 @@ final class ClusterScan {
         String move = moveOf(slot);
         boolean sameMove = cursor.source().equals(me) && cursor.move().equals(move);
         if (sameMove && cursor.reader() != null && target != null) {
-            throw new CommandException(member.askAt(slot, target, tls));
+            throw new CommandException(member.askAt(slot, target, ports));
         }
         // A position that was reached while keys left says nothing about keys that have come back.
         boolean valid = cursor.reader() != null || cursor.move().isEmpty() || sameMove;

@@ -30,7 +30,7 @@ record SortRequest(
             RespError.of("ERR GET option of SORT denied in Cluster mode.");
 
     static SortRequest parse(CommandContext ctx, Args args, boolean mayStore) {
-        boolean cluster = ctx.services().clusterEnabled();
+
         SortPattern by = null;
         boolean sorts = true;
         boolean descending = false;
@@ -57,13 +57,13 @@ record SortRequest(
                 by = new SortPattern(args.copy(++i));
                 if (!by.hasStar()) {
                     sorts = false;
-                } else if (cluster) {
+                } else if (!ctx.claimAllSlots()) {
                     throw new CommandException(BY_IN_CLUSTER);
                 } else {
                     requireAllKeys(ctx, args, "BY");
                 }
             } else if (args.is(i, "get") && left >= 1) {
-                if (cluster) {
+                if (!ctx.claimAllSlots()) {
                     throw new CommandException(GET_IN_CLUSTER);
                 }
                 requireAllKeys(ctx, args, "GET");

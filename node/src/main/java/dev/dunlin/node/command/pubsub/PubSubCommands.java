@@ -87,7 +87,7 @@ public final class PubSubCommands {
 
     private static Handler subscribe(Kind kind) {
         return (ctx, args, reply) -> {
-            PubSub pubSub = ctx.services().pubSub();
+            PubSub pubSub = ctx.pubSubOf(ctx.client());
             Subscriber subscriber = ctx.client().subscriber();
             requireRoom(ctx, args);
             writeWaiting(ctx, subscriber, reply);
@@ -125,7 +125,7 @@ public final class PubSubCommands {
                 names.add(Bytes.wrap(args.copy(i)));
             }
             for (Bytes name : names) {
-                ctx.services().pubSub().unsubscribe(subscriber, kind, name);
+                ctx.pubSubOf(ctx.client()).unsubscribe(subscriber, kind, name);
                 subscriber.writeEnd(reply, kind, name);
             }
             if (names.isEmpty()) {

@@ -180,11 +180,21 @@ final class ScriptCalls {
         if (refusal == RespError.OOM && script.flags.has("allow-oom")) {
             refusal = null;
         }
-        if (refusal == null && !client.fromPrimary() && !script.staysInSlot(command, args)) {
+        if (refusal == null && !client.fromPrimary() && !mayUseSlots(script, command)) {
             refusal = RespError.CROSS_SLOT_IN_SCRIPT;
         }
         script.hasWritten |= writes && refusal == null;
         return refusal;
+    }
+
+    private boolean mayUseSlots(ScriptRun script, Command command) {
+        if (!ctx.isUnsharded()) {
+            return !script.flags.needsOneSlot() || script.staysInSlot(command, args);
+        }
+        if (!script.staysInSlot(command, args)) {
+            client.crossedSlots();
+        }
+        return true;
     }
 
     private @Nullable Object call(Command command) {

@@ -59,16 +59,14 @@ final class ScriptRun {
 
     /// Notes the keys in the client's command, which end before `firstArgument`.
     void declareKeys(Args args, int firstArgument) {
-        if (firstArgument > FIRST_KEY && flags.needsOneSlot()) {
+        if (firstArgument > FIRST_KEY) {
             slot = args.slot(FIRST_KEY);
         }
     }
 
-    /// {@return whether the keys of a command are in the slot of all earlier keys, or need not be} Without a cluster there is one slot.
+    /// {@return whether the keys of a command are in the slot of all earlier keys} Without a cluster there is one slot.
     boolean staysInSlot(Command called, Args args) {
-        if (!flags.needsOneSlot()) {
-            return true;
-        }
+
         boolean[] stays = {true};
         called.forEachKey(
                 args,

@@ -187,7 +187,7 @@ final class ScriptRunner {
         if (!run.flags.declared()) {
             return;
         }
-        if (run.flags.has("no-cluster") && ctx.services().clusterEnabled()) {
+        if (run.flags.has("no-cluster") && !ctx.claimAllSlots()) {
             throw new CommandException(
                     RespError.of("ERR Can not run script on cluster, 'no-cluster' flag is set."));
         }

@@ -101,7 +101,7 @@ public final class DatabaseCommands {
     }
 
     private static void swapdb(CommandContext ctx, Args args, ReplyWriter reply) {
-        if (ctx.services().clusterEnabled()) {
+        if (!ctx.claimAllSlots()) {
             throw new CommandException(RespError.SWAPDB_IN_CLUSTER);
         }
         int left = number(args, 1, RespError.INVALID_FIRST_DB_INDEX);

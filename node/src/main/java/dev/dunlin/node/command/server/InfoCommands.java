@@ -33,7 +33,9 @@ public final class InfoCommands {
         for (int i = 1; i < args.count(); i++) {
             names.add(args.text(i));
         }
-        String text = InfoSections.text(InfoSection.of(names), new NodeFacts(ctx));
+        String text =
+                InfoSections.text(
+                        InfoSection.of(names), new NodeFacts(ctx, ctx.client().seesStandalone()));
         reply.verbatim("txt", text.getBytes(UTF_8));
     }
 }

@@ -50,7 +50,15 @@ public final class NodeFacts implements InfoFacts {
     private final Settings settings;
     private final Observation observation;
 
+    private final boolean showsCluster;
+
     public NodeFacts(CommandContext ctx) {
+        this(ctx, false);
+    }
+
+    /// @param standalone whether to hide that the node is in a cluster
+    NodeFacts(CommandContext ctx, boolean standalone) {
+        this.showsCluster = ctx.services().clusterEnabled() && !standalone;
         this.ctx = ctx;
         this.services = ctx.services();
         this.settings = services.settings();
@@ -71,7 +79,7 @@ public final class NodeFacts implements InfoFacts {
     public Server server() {
         Path file = settings.file();
         return new Server(
-                services.clusterEnabled(),
+                showsCluster,
                 System.getProperty("os.name")
                         + " "
                         + System.getProperty("os.version")
@@ -114,6 +122,7 @@ public final class NodeFacts implements InfoFacts {
         int blocked = 0;
         int withTimeout = 0;
         int subscribed = 0;
+        int onPrimaryPort = 0;
         long inputMax = 0;
         long outputMax = 0;
         for (Client client : services.clients()) {
@@ -122,6 +131,7 @@ public final class NodeFacts implements InfoFacts {
             blocked += wait == null ? 0 : 1;
             withTimeout += wait != null && wait.hasTimeout() ? 1 : 0;
             subscribed += client.isSubscribed() ? 1 : 0;
+            onPrimaryPort += client.seesStandalone() ? 1 : 0;
             inputMax = Math.max(inputMax, client.link().queryBufferBytes());
             outputMax = Math.max(outputMax, client.link().outputBufferBytes());
         }
@@ -137,6 +147,7 @@ public final class NodeFacts implements InfoFacts {
                 services.tracking().clients(),
                 subscribed,
                 withTimeout,
+                onPrimaryPort,
                 new Awaited(
                         ctx.listeners().watches().clients(),
                         ctx.listeners().watches().keys(),
@@ -233,6 +244,7 @@ public final class NodeFacts implements InfoFacts {
                 stats.writes,
                 stats.inputOverruns,
                 stats.outputOverruns,
+                stats.crossSlotCommands,
                 denied(),
                 observation.loop().facts());
     }
@@ -337,7 +349,7 @@ public final class NodeFacts implements InfoFacts {
     @Override
     public @Nullable Membership membership() {
         LeaseWaits waits = services.stats().leaseWaits;
-        return services.clusterEnabled()
+        return showsCluster
                 ? new Membership(
                         waits.count(),
                         waits.longestMs(ctx.steadyMs()),

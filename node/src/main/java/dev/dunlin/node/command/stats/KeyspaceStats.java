@@ -46,6 +46,10 @@ public final class KeyspaceStats {
     public int functions;
 
     public long commandsProcessed;
+
+    /// Commands, scripts and transactions that have used keys of several slots in a cluster with one shard.
+    public long crossSlotCommands;
+
     public long connectionsReceived;
     public long connectionsRejected;
     public long bytesReceived;
@@ -118,6 +122,7 @@ public final class KeyspaceStats {
         defragNs = 0;
         defragSinceNs = 0;
         commandsProcessed = 0;
+        crossSlotCommands = 0;
         connectionsReceived = 0;
         connectionsRejected = 0;
         bytesReceived = 0;

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.local;
+
+import dev.dunlin.cli.CliException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The directives of a local cluster that starts with one shard.
+///
+/// They are stored with those of `up --set`. A stored port is that of the first node, and the other nodes have the ports that follow.
+final class OneShardDirectives {
+    private static final List<String> PORTS = List.of("primary-port", "sentinel-port");
+    private static final int PRIMARY_PORT_OFFSET = 1_000;
+    private static final int SENTINEL_PORT_OFFSET = 2_000;
+    private static final int VOTERS_MIN = 3;
+
+    private OneShardDirectives() {}
+
+    static Map<String, String> initial(int portBase, int nodes) {
+        var directives = new TreeMap<String, String>();
+        directives.put("primary-port", Integer.toString(portBase + PRIMARY_PORT_OFFSET));
+        directives.put("sentinel-port", Integer.toString(portBase + SENTINEL_PORT_OFFSET));
+        if (nodes >= VOTERS_MIN) {
+            directives.put("cluster-voters", "all");
+        }
+        return directives;
+    }
+
+    /// {@return the primary port and the Sentinel port of the node at `port`, by directive}
+    static Map<String, Integer> ports(ClusterState state, int port) {
+        var ports = new TreeMap<String, Integer>();
+        for (String name : PORTS) {
+            String first = state.directives().getOrDefault(name, "0");
+            int own =
+                    first.matches("\\d{1,5}")
+                            ? Integer.parseInt(first) + port - state.portBase()
+                            : -1;
+            if (own < 0 || own > Ports.PORT_MAX) {
+                throw CliException.usage(
+                        name + " must be a port that leaves room for one port per node",
+                        "clusterctl up --set " + name + "=PORT");
+            }
+            if (Integer.parseInt(first) != 0) {
+                ports.put(name, own);
+            }
+        }
+        return ports;
+    }
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.model;
+
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// What a Dunlin node offers to clients besides its ordinary port (ADR 45). It is announced on the bus and not stored.
+/// A port of 0 means that the node has none.
+///
+/// @param external where clients outside the cluster's network reach the node; null if it announces no such address
+/// @param relayKey random for each start of the node; a relay proves with it that it is a member. It must not reach a log or a reply
+public record ClientEndpoints(
+        PortPair primary, PortPair sentinel, @Nullable ExternalAddress external, UUID relayKey) {
+    public static final ClientEndpoints NONE =
+            new ClientEndpoints(new PortPair(0, 0), new PortPair(0, 0), null, new UUID(0, 0));
+
+    /// The plain port and the TLS port of one service.
+    public record PortPair(int plain, int tls) {
+        public boolean isOpen() {
+            return plain != 0 || tls != 0;
+        }
+
+        /// {@return the port of this kind, or 0}
+        public int of(boolean encrypted) {
+            return encrypted ? tls : plain;
+        }
+
+        /// {@return the port of this kind, or else the other one}
+        public int preferring(boolean encrypted) {
+            return of(encrypted) != 0 ? of(encrypted) : of(!encrypted);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "primary=" + primary + " sentinel=" + sentinel + " external=" + external;
+    }
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// The browser test of the console; see `bin/dev console --help`.
+import assert from 'node:assert/strict';
+import { parseArgs } from 'node:util';
+import { chromium } from 'playwright-core';
+import { Cluster } from './cluster.js';
+import { measureCost } from './cost.js';
+import { thousandNodes } from './large.js';
+import { changeSetting, lookAround, loseProcesses, rebalance, viewOnly } from './live.js';
+import { Tab } from './tab.js';
+
+const { values, positionals: [root = ''] } = parseArgs({
+  allowPositionals: true,
+  options: { port: { type: 'string', default: '5901' }, pictures: { type: 'string' }, cost: { type: 'boolean' } },
+});
+const args = ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync'];
+const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args, handleSIGINT: false, handleSIGTERM: false });
+const tab = await Tab.open(browser, values.pictures);
+const cluster = new Cluster(root, Number(values.port));
+process.on('exit', () => cluster.stop());
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
+
+try {
+  await cluster.start();
+  cluster.startLoad();
+  await lookAround(tab, cluster);
+  await viewOnly(await Tab.open(browser), cluster);
+  await rebalance(tab);
+  cluster.stopLoad();
+  assert.equal(await cluster.missingKeys(), 0);
+  await changeSetting(tab);
+  await thousandNodes(await Tab.open(browser), cluster.url);
+  if (values.cost) await measureCost(tab, cluster);
+  await loseProcesses(tab, cluster);
+  console.log('the console has passed');
+} catch (error) {
+  console.error(error, tab.errors, `\nThe page shows:\n${await tab.page.locator('body').innerText()}`);
+  process.exitCode = 1;
+}
+await browser.close();
+process.exit();

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// A browser tab that collects errors, and checks and photographs pages.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import axe from 'axe-core';
+
+export class Tab {
+  /** @type {string[]} */
+  errors = [];
+
+  /** @param {import('playwright-core').Page} page @param {string | undefined} pictures */
+  constructor(page, pictures) {
+    this.page = page;
+    this.pictures = pictures;
+    page.setDefaultTimeout(60_000);
+    page.on('console', (message) => message.type() === 'error' && this.errors.push(`${message.text()} ${message.location().url}`));
+    page.on('pageerror', (error) => this.errors.push(String(error.stack)));
+    page.on('dialog', (dialog) => this.errors.push(`a script opened a dialog: ${dialog.message()}`));
+  }
+
+  /** @param {import('playwright-core').Browser} browser @param {string} [pictures] */
+  static async open(browser, pictures) {
+    return new Tab(await browser.newPage({ viewport: { width: 1280, height: 860 } }), pictures);
+  }
+
+  /** @param {string} url @param {string} token */
+  async signIn(url, token) {
+    await this.page.goto(url);
+    await this.page.getByLabel('Token').fill(token);
+    await this.page.keyboard.press('Enter');
+    await this.see(/^Role: /);
+  }
+
+  /** Opens a page with the keyboard. @param {string} name */
+  async go(name) {
+    await this.page.getByRole('navigation').getByRole('link', { name }).press('Enter');
+    await this.page.getByRole('heading', { level: 1, name }).waitFor();
+  }
+
+  /** @param {string} name */
+  button = (name) => this.page.getByRole('button', { name, exact: true }).first();
+  /** @param {string | RegExp} text */
+  see = (text) => this.page.getByText(text).filter({ visible: true }).first().waitFor();
+
+  /** Runs axe-core in both themes, and fails on its serious findings and on any error so far. @param {string} name */
+  async check(name) {
+    const { page } = this;
+    if (!(await page.evaluate('"axe" in window'))) await page.evaluate(axe.source);
+    for (const theme of ['light', 'dark']) {
+      if (this.pictures) await page.screenshot({ path: join(this.pictures, `${name}-${theme}.png`) });
+      /** @type {axe.AxeResults} */
+      const { violations } = await page.evaluate('axe.run({ resultTypes: ["violations"], preload: false })');
+      const serious = violations.filter(({ impact }) => impact === 'serious' || impact === 'critical');
+      assert.deepEqual(serious.map(({ id, nodes }) => `${id}: ${nodes[0]?.html} ${nodes[0]?.failureSummary}`), [], `${name}, ${theme}`);
+      await page.locator('aside button', { hasText: 'theme' }).dispatchEvent('click');
+      await page.locator('aside button', { hasText: theme === 'light' ? 'Light theme' : 'Dark theme' }).waitFor();
+    }
+    assert.deepEqual(this.errors, [], name);
+    assert.equal(await page.locator('main img').count(), 0, 'a name has become markup');
+    console.log(`ok ${name}`);
+  }
+}

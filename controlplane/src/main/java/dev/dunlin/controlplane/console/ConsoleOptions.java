@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.console;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Where the console is served.
+///
+/// @param hosts the names by which browsers may reach it, besides `localhost` and IP addresses; in lower case
+public record ConsoleOptions(InetSocketAddress listen, Set<String> hosts) {
+    private static final Pattern NAME = Pattern.compile("[a-z0-9_][a-z0-9_.-]{0,252}");
+
+    /// Throws `IllegalArgumentException` unless `hosts` is a list of host names with commas between them.
+    public static ConsoleOptions of(InetSocketAddress listen, @Nullable String hosts) {
+        List<String> names =
+                hosts == null ? List.of() : List.of(hosts.toLowerCase(Locale.ROOT).split(",", -1));
+        if (!names.stream().allMatch(NAME.asMatchPredicate())) {
+            throw new IllegalArgumentException(
+                    "--console-hosts wants host names without ports, not " + hosts);
+        }
+        return new ConsoleOptions(listen, Set.copyOf(names));
+    }
+}

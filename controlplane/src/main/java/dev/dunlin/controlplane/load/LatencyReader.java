@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.load;
+
+import dev.dunlin.controlplane.nodeclient.NodeClient;
+import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.nodeclient.Reply;
+import dev.dunlin.controlplane.nodeclient.Round;
+import dev.dunlin.controlplane.topology.HostPort;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/// Reads how long the commands of a node took, with `LATENCY HISTOGRAM`.
+///
+/// Thread: any; it asks the node and blocks.
+public final class LatencyReader {
+    /// Monitoring and replication send these. They would hide the clients' commands on a quiet node.
+    private static final Pattern IGNORED =
+            Pattern.compile(
+                    "(info|cluster|latency|slowlog|hotkeys|config|acl|storedconfig|replconf|psync|hello|auth|client)(\\|.*)?");
+
+    /// Each refusal is an entry in the node's `ACL LOG`, so the question is not repeated soon.
+    private static final long RETRY_NS = TimeUnit.MINUTES.toNanos(10);
+
+    private final NodeClient client;
+    private final Map<HostPort, Long> refusedAtNs = new ConcurrentHashMap<>();
+
+    public LatencyReader(NodeClient client) {
+        this.client = client;
+    }
+
+    /// {@return the [TrafficMeter.Counters#durations] of each node; empty for a node that does not say}
+    public Map<HostPort, Map<Long, Long>> read(Round round, Collection<HostPort> nodes) {
+        refusedAtNs.values().removeIf(atNs -> System.nanoTime() - atNs > RETRY_NS);
+        return round.ask(nodes, this::read);
+    }
+
+    private Map<Long, Long> read(HostPort node) {
+        try {
+            return refusedAtNs.containsKey(node)
+                    ? Map.of()
+                    : durations(client.ask(node, "LATENCY", "HISTOGRAM"));
+        } catch (NodeException e) {
+            // The chart has a gap, and the health checks report a node that does not answer.
+            if (!e.isTransient()) {
+                refusedAtNs.put(node, System.nanoTime());
+            }
+            return Map.of();
+        }
+    }
+
+    /// The reply has cumulative counts for each command.
+    static Map<Long, Long> durations(Reply histograms) {
+        var durations = new HashMap<Long, Long>();
+        // Tells a node without commands from one that does not say.
+        durations.put(1L, 0L);
+        histograms
+                .fields()
+                .forEach((command, histogram) -> {
+                    if (!IGNORED.matcher(command).matches()) {
+                        List<Reply> pairs =
+                                histogram
+                                        .fields()
+                                        .getOrDefault("histogram_usec", new Reply.Nil())
+                                        .list();
+                        for (int i = 0; i + 1 < pairs.size(); i += 2) {
+                            long below = i == 0 ? 0 : pairs.get(i - 1).number();
+                            durations.merge(
+                                    pairs.get(i).number(),
+                                    pairs.get(i + 1).number() - below,
+                                    Long::sum);
+                        }
+                    }
+                });
+        return durations;
+    }
+}

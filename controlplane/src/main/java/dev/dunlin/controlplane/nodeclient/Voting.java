@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.nodeclient;
+
+import dev.dunlin.controlplane.topology.ClusterNode;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/// Who votes in a cluster with one or two shards. Such a cluster fails over only with `cluster-voters all` and three nodes.
+public record Voting(ClusterSnapshot snapshot) {
+    public static final String DIRECTIVE = "cluster-voters";
+    public static final String ALL = "all";
+    public static final String PRIMARIES = "primaries";
+
+    /// The fewest voters whose majority survives the loss of one.
+    public static final int VOTERS_MIN = 3;
+
+    /// {@return whether too few of these nodes have slots to elect a primary among themselves}
+    static boolean hasFewShards(List<ClusterNode> nodes) {
+        return nodes.stream().filter(node -> !node.slots().isEmpty()).count() < VOTERS_MIN;
+    }
+
+    /// {@return the primaries with slots}
+    public List<ClusterNode> owners() {
+        return snapshot.topology().primaries().stream()
+                .filter(node -> !node.slots().isEmpty())
+                .toList();
+    }
+
+    /// {@return the nodes that have each value of the directive, as far as it is known}
+    public Map<String, List<ClusterNode>> bySetting() {
+        return snapshot.topology().nodes().stream()
+                .filter(node -> !setting(node).isEmpty())
+                .collect(Collectors.groupingBy(this::setting, TreeMap::new, Collectors.toList()));
+    }
+
+    private String setting(ClusterNode node) {
+        return snapshot.settingOf(node, DIRECTIVE);
+    }
+
+    /// {@return whether the cluster has one or two shards, and its voters are known} The other methods need this.
+    public boolean applies() {
+        return !owners().isEmpty()
+                && hasFewShards(snapshot.topology().nodes())
+                && !bySetting().isEmpty();
+    }
+
+    /// {@return whether replicas vote too} A primary's setting counts for its shard. While no primary answers, the others stand for it.
+    public boolean allVote() {
+        List<String> settings =
+                owners().stream().map(this::setting).filter(value -> !value.isEmpty()).toList();
+        return settings.isEmpty() ? bySetting().containsKey(ALL) : !settings.contains(PRIMARIES);
+    }
+
+    public List<ClusterNode> voters() {
+        return allVote() ? snapshot.topology().nodes() : owners();
+    }
+
+    /// {@return whether a majority of the voters is left while these nodes are down}
+    public boolean hasMajorityWithout(Predicate<ClusterNode> down) {
+        List<ClusterNode> voters = voters();
+        return 2 * voters.stream().filter(down.negate()).count() > voters.size();
+    }
+
+    /// {@return whether replicas vote, and these nodes take the majority with them} A handover does not help then.
+    public boolean stopsWithout(Predicate<ClusterNode> down) {
+        return applies() && allVote() && !hasMajorityWithout(down);
+    }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// The changes that the console offers. Each has its role, its clusterctl line and the call that plans it.
+import { call } from './api.js';
+import { clusterctl } from './format.js';
+
+const options = { dryRun: true };
+
+/** @param {string} title @param {(string | number)[]} args @param {object} goal @returns {Change} */
+const proposal = (title, args, goal) => ({ title, role: 'operator', line: clusterctl(...args), propose: () => call('PlanService/Propose', goal) });
+
+/**
+ * @param {'ConfigurationService/Change' | 'FailoverService/Execute' | 'MaintenanceService/Drain' | 'MaintenanceService/Uncordon'} method
+ * @param {string} title @param {string[]} args @param {object} request @returns {Change}
+ */
+const dryRun = (method, title, args, request) => ({
+  title,
+  role: method === 'ConfigurationService/Change' ? 'admin' : 'operator',
+  line: clusterctl(...args),
+  propose: async () => (await call(method, { options, ...request })).plan,
+});
+
+/** @param {'slots' | 'ops' | 'cpu' | 'memory'} by */
+export function rebalance(by) {
+  const title = `Rebalance by ${{ slots: 'slot count', ops: 'commands', cpu: 'CPU time', memory: 'memory' }[by]}`;
+  return proposal(title, ['rebalance', '--by', by], { rebalance: by === 'slots' ? {} : { by: `LOAD_METRIC_${by.toUpperCase()}` } });
+}
+
+export const spreadReplicas = () => proposal('Spread replicas over zones', ['rebalance', '--spread-replicas'], { spreadReplicas: {} });
+/** @param {number} slot */
+export const isolate = (slot) => proposal(`Give slot ${slot} its own shard`, ['rebalance', '--isolate-slot', slot], { isolateSlot: { slot } });
+/** @param {number} slot @param {string} target */
+export const moveSlot = (slot, target) =>
+  proposal(`Move slot ${slot} to ${target}`, ['reshard', '--to', target, '--slots', slot], { reshard: { target, slots: [{ first: slot, last: slot }] } });
+/** @param {string} workflowId */
+export const undo = (workflowId) => proposal(`Undo ${workflowId}`, ['undo', workflowId], { undo: { workflowId } });
+/** @param {string} node */
+export const failover = (node) => dryRun('FailoverService/Execute', `Promote ${node}`, ['failover', node], { node });
+/** @param {string} target */
+export const drain = (target) => dryRun('MaintenanceService/Drain', `Drain ${target}`, ['drain', target], { target });
+/** @param {string} target */
+export const uncordon = (target) => dryRun('MaintenanceService/Uncordon', `Uncordon ${target}`, ['uncordon', target], { target });
+export const syncConfiguration = () => dryRun('ConfigurationService/Change', 'Apply the stored configuration everywhere', ['config', 'sync'], { sync: {} });
+/** @param {string} name @param {string} value */
+export const setSetting = (name, value) =>
+  dryRun('ConfigurationService/Change', `Set ${name}`, ['config', 'set', `${name}=${value}`], { setSettings: { values: { [name]: value } } });
+/** @param {string} name @param {string} rules */
+export const setUser = (name, rules) =>
+  dryRun('ConfigurationService/Change', `Set user ${name}`, ['user', 'set', '--', name, rules], { setUser: { name, rules: rules.trim().split(/\s+/) } });

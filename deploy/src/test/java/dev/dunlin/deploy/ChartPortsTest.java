@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServicePort;
+import org.junit.jupiter.api.Test;
+
+/// One shard, and access from outside Kubernetes.
+class ChartPortsTest {
+    private static final String NAME = "orders-db-dunlin";
+
+    private static HelmTemplate oneShard(int replicas) {
+        return Chart.helm("default.yaml")
+                .set("cluster.shards", 1)
+                .set("cluster.replicas", replicas);
+    }
+
+    private static String arguments(Chart chart, int shard) {
+        return String.join(
+                " ",
+                chart.shards()
+                        .get(shard)
+                        .getSpec()
+                        .getTemplate()
+                        .getSpec()
+                        .getContainers()
+                        .getFirst()
+                        .getArgs());
+    }
+
+    private static ServicePort port(Chart chart, String suffix) {
+        return chart.named(Service.class, NAME + suffix).getSpec().getPorts().getFirst();
+    }
+
+    @Test
+    void givenOneShard_whenRendered_thenAllVoteAndTheServiceLeadsToThePrimary() throws Exception {
+        Chart chart = Chart.strict(oneShard(2).set("networkPolicy.enabled", true).call());
+
+        assertThat(arguments(chart, 0))
+                .contains("--primary-port 6380 --sentinel-port 26379 --cluster-voters all");
+        assertThat(port(chart, "").getTargetPort().getStrVal()).isEqualTo("primary");
+        assertThat(port(chart, "-sentinel").getPort()).isEqualTo(26379);
+        assertThat(chart.named(Service.class, NAME + "-shard-0-2").getSpec().getPorts())
+                .extracting(ServicePort::getPort)
+                .contains(6380, 26379);
+        assertThat(oneShard(2).notes())
+                .contains("redis://" + NAME + ".shop.svc.cluster.local:6379", "name mymaster");
+        assertThat(oneShard(2).set("tls.enabled", true).set("tls.existingSecret", "tls").call())
+                .contains("--tls-primary-port", "--tls-sentinel-port")
+                .doesNotContain("--primary-port");
+    }
+
+    @Test
+    void givenTwoNodes_whenRendered_thenTheLackOfFailoverMustBeAccepted() {
+        assertThatThrownBy(oneShard(1)::call).hasMessageContaining("Two nodes cannot fail over");
+        assertThat(oneShard(1).set("cluster.acceptNoFailover", true).call())
+                .contains("--primary-port")
+                .doesNotContain("--cluster-voters");
+    }
+
+    @Test
+    void givenOneShard_whenItGrows_thenItKeepsItsDatabasesAndOnlyPrimariesVote() throws Exception {
+        var stored = Chart.strict(oneShard(2).call()).stored();
+
+        assertThat(Chart.helm("default.yaml").given(stored).call())
+                .contains("cluster-databases 16")
+                .doesNotContain("--cluster-voters", "--primary-port");
+        assertThat(Chart.helm("default.yaml").call()).doesNotContain("cluster-databases");
+    }
+
+    @Test
+    void givenExternalAccess_whenRendered_thenEachPodAnnouncesItsOwnService() throws Exception {
+        HelmTemplate helm =
+                Chart.helm("default.yaml")
+                        .set("external.enabled", true)
+                        .set("networkPolicy.enabled", true);
+        Chart chart = Chart.strict(helm.call());
+
+        assertThat(arguments(chart, 2))
+                .contains(
+                        "--external-port 6381 --cluster-announce-external $(MACHINE_IP):3102$(POD_INDEX)");
+        assertThat(port(chart, "-shard-2-1-external").getNodePort()).isEqualTo(31021);
+        assertThat(port(chart, "-external").getNodePort()).isEqualTo(31009);
+        assertThatThrownBy(helm.set("external.type", "LoadBalancer")::call)
+                .hasMessageContaining("set external.domain");
+        assertThat(helm.set("external.domain", "db.example.com").call())
+                .contains(
+                        "$(POD_NAME).db.example.com:6379",
+                        "hostname: " + NAME + "-shard-2-1.db.example.com");
+    }
+}

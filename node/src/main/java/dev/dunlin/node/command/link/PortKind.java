@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.command.link;
+
+/// The kind of port through which a client has come (ADR 45).
+public enum PortKind {
+    /// `port`, `tls-port` or the Unix socket.
+    ORDINARY,
+    /// Leads to the current primary, which looks like a standalone server there.
+    PRIMARY,
+    /// Answers as a Sentinel, and gives no access to data.
+    SENTINEL,
+    /// Like [#ORDINARY], but nodes are named by their external addresses.
+    EXTERNAL
+}
