@@ -179,8 +179,7 @@ final class FailoverElection {
         }
     }
 
-    /// {@return whether we are a better candidate than this sibling, so that it does not get our vote} Two siblings that voted for each
-    /// other would both lack their own vote.
+    /// {@return whether we are a better candidate than this sibling}
     boolean outranks(Node candidate, BusHeader request) {
         Node myself = core.myself();
         Node primary = myself.primary;

@@ -140,9 +140,7 @@ final class Inbox {
             case PublishShard publish -> deliver(sender, new Effect.Deliver(true, publish.body()));
             case FailoverAuthRequest _ -> {
                 if (sender != null) {
-                    if (!election.outranks(sender, header)) {
-                        voting.requested(sender, header);
-                    }
+                    voting.requested(sender, header, election.outranks(sender, header));
                     election.requestSeen(sender);
                 }
             }

@@ -176,10 +176,14 @@ final class Membership {
     }
 
     /// Gossip mentions a node that we do not know; it becomes a member.
+    ///
+    /// Where all nodes vote, a node without an address does too. The others count it, and need our failure report to replace it.
     void heardOf(GossipEntry entry) {
-        if (entry.flags().hasNoAddress()
-                || entry.ip().isEmpty()
-                || entry.busPort() == 0
+        boolean usable =
+                entry.flags().hasNoAddress()
+                        ? core.voters.set() == VoterSet.ALL
+                        : !entry.ip().isEmpty() && entry.busPort() != 0;
+        if (!usable
                 || entry.flags().isHandshake()
                 || blacklist.contains(entry.node(), core.nowMs)) {
             return;
@@ -189,6 +193,7 @@ final class Membership {
                         | NodeFlags.REPLICA
                         | NodeFlags.PFAIL
                         | NodeFlags.FAIL
+                        | NodeFlags.NOADDR
                         | NodeFlags.MIGRATE_TO
                         | NodeFlags.NO_FAILOVER;
         int flags = entry.flags().bits() & kept;

@@ -12,6 +12,7 @@ final class VoteRules {
     /// Why there is no vote.
     enum Denial {
         NOT_A_VOTER,
+        OUTRANKED,
         STALE_EPOCH,
         ALREADY_VOTED,
         NOT_A_REPLICA,
@@ -47,17 +48,23 @@ final class VoteRules {
     ///     primary is not known
     /// @param forced a manual failover: the primary agreed, or the operator decided
     /// @param staleClaim whether the voter knows a newer epoch for a slot the candidate claims
+    /// @param outranked whether the voter is a better candidate for the same shard
     record Ballot(
             NodeId candidate,
             long epoch,
             @Nullable Incumbent incumbent,
             boolean forced,
-            boolean staleClaim) {}
+            boolean staleClaim,
+            boolean outranked) {}
 
     static Vote decide(Voter self, Ballot ballot, long nowMs, long nodeTimeoutMs) {
         // Only the nodes that count towards the quorum may vote.
         if (!self.hasVote()) {
             return new Vote.Denied(Denial.NOT_A_VOTER);
+        }
+        // Two siblings that voted for each other would both lack their own vote.
+        if (ballot.outranked()) {
+            return new Vote.Denied(Denial.OUTRANKED);
         }
         // A candidate with an old epoch could win one that another candidate has won already.
         if (ballot.epoch() < self.currentEpoch()) {

@@ -38,8 +38,10 @@ final class Voting {
     }
 
     /// Sends our vote, if the candidate gets it.
-    void requested(Node candidate, BusHeader header) {
-        if (vote(candidate, header)) {
+    ///
+    /// @param outranked whether we are a better candidate for the same shard
+    void requested(Node candidate, BusHeader header, boolean outranked) {
+        if (vote(candidate, header, outranked)) {
             core.outbox.send(candidate.outbound, new FailoverAuthAck(headers.header()));
         }
     }
@@ -48,10 +50,10 @@ final class Voting {
     ///
     /// {@return whether we have voted for ourselves}
     boolean voteForMyself(BusHeader request) {
-        return vote(core.myself(), request);
+        return vote(core.myself(), request, false);
     }
 
-    private boolean vote(Node candidate, BusHeader header) {
+    private boolean vote(Node candidate, BusHeader header, boolean outranked) {
         Node primary = candidate.isReplica() ? candidate.primary : null;
         if (primary != null
                 && core.records.losslessOf(primary) != null
@@ -74,7 +76,8 @@ final class Voting {
                         header.currentEpoch(),
                         primary == null ? null : incumbent(primary),
                         forced,
-                        newerOwner != null);
+                        newerOwner != null,
+                        outranked);
         var self =
                 new Voter(
                         hasVote(primary, header),

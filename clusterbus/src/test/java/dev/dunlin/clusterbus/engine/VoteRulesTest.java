@@ -29,6 +29,13 @@ class VoteRulesTest {
     }
 
     @Test
+    void givenASiblingWithOlderData_whenItAsks_thenThereIsNoVote() {
+        var ballot = new Ballot(CANDIDATE, 7, FAILED, false, false, true);
+        assertThat(VoteRules.decide(VOTER, ballot, NOW_MS, NODE_TIMEOUT_MS))
+                .isEqualTo(new Vote.Denied(Denial.OUTRANKED));
+    }
+
+    @Test
     void givenOlderEpoch_whenAsked_thenThereIsNoVote() {
         assertDenied(VOTER, FAILED, 6, false, false, Denial.STALE_EPOCH);
     }
@@ -98,7 +105,7 @@ class VoteRulesTest {
             boolean stale) {
         return VoteRules.decide(
                 voter,
-                new Ballot(CANDIDATE, epoch, incumbent, forced, stale),
+                new Ballot(CANDIDATE, epoch, incumbent, forced, stale, false),
                 NOW_MS,
                 NODE_TIMEOUT_MS);
     }

@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.VoterSet;
 import dev.dunlin.clusterbus.testkit.Repetition;
@@ -95,5 +96,23 @@ class OneShardTest {
         assertThat(cluster.nodes())
                 .filteredOn(node -> node.view().isPrimary())
                 .containsExactly(primary);
+    }
+
+    @Test
+    void givenAPrimaryThatLostItsAddress_whenANewNodeJoinsFirst_thenAReplicaIsElected() {
+        var cluster = SimCluster.start(1, 1, 2, ALL_VOTE);
+        cluster.runFor(2_000);
+        SimNode primary = cluster.node(0);
+        cluster.isolate(cluster.node(1));
+        cluster.kill(primary);
+        cluster.addBlankAt(primary);
+        cluster.runFor(1_000);
+        SimNode added = cluster.addUnknownNode();
+        added.command(
+                new ClusterCommand.Meet(cluster.node(2).ip, SimCluster.PORT, SimCluster.BUS_PORT));
+        cluster.runFor(2_000);
+        assertThat(added.view().node(primary.id())).isNotNull();
+        cluster.healAll();
+        cluster.runUntil(() -> cluster.serving(0) != null, 10, TimeUnit.SECONDS);
     }
 }

@@ -433,6 +433,9 @@ final class Scenarios {
 
     /// `node` dies. It is forgotten if it is a replica or has been replaced by then, and may be started again by mistake.
     private void forget(SimNode node) {
+        if (cluster.nodes().stream().allMatch(other -> other == node || other.retired)) {
+            return;
+        }
         cluster.kill(node);
         cluster.runFor(3 * node.config.nodeTimeoutMs());
         if (isReplaced(node)) {
