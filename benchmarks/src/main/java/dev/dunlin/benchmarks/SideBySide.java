@@ -16,6 +16,8 @@ import dev.dunlin.benchmarks.run.DataSet;
 import dev.dunlin.benchmarks.run.Effort;
 import dev.dunlin.benchmarks.run.EvictionResult;
 import dev.dunlin.benchmarks.run.EvictionTest;
+import dev.dunlin.benchmarks.run.FailoverResult;
+import dev.dunlin.benchmarks.run.FailoverTest;
 import dev.dunlin.benchmarks.run.Grid;
 import dev.dunlin.benchmarks.run.LongOperation;
 import dev.dunlin.benchmarks.run.LongOperationResult;
@@ -24,6 +26,7 @@ import dev.dunlin.benchmarks.run.MemoryResult;
 import dev.dunlin.benchmarks.run.MemoryTest;
 import dev.dunlin.benchmarks.run.PersistenceResult;
 import dev.dunlin.benchmarks.run.PersistenceTests;
+import dev.dunlin.benchmarks.run.RelayTest;
 import dev.dunlin.benchmarks.run.Report;
 import dev.dunlin.benchmarks.run.RunResult;
 import dev.dunlin.benchmarks.run.StallResult;
@@ -92,6 +95,7 @@ import picocli.CommandLine.Spec;
             "                                                    the null experiment: ratios must be near 1.00",
             "  bench --beside valkey-9.1,redis-8.2               judged by the better of these programs",
             "  bench --test start,start_member                   how long the first requests wait, alone and in a cluster",
+            "  bench --test relay,failover --beside redis-8.8    one shard: a relayed connection; a failover beside Sentinel",
             "  bench --keep 2026-11-first-bar                    write results/kept/2026-11-first-bar.json"
         })
 public final class SideBySide implements Callable<Integer> {
@@ -106,8 +110,20 @@ public final class SideBySide implements Callable<Integer> {
     private static final String CHURN = "churn";
     private static final String START = "start";
     private static final String START_MEMBER = "start_member";
+    private static final String RELAY = "relay";
+    private static final String FAILOVER = "failover";
     private static final List<String> OTHER_TESTS =
-            List.of(MEMORY, MEMORY_TYPES, STALL, STALL_TYPES, EVICTION, CHURN, START, START_MEMBER);
+            List.of(
+                    MEMORY,
+                    MEMORY_TYPES,
+                    STALL,
+                    STALL_TYPES,
+                    EVICTION,
+                    CHURN,
+                    START,
+                    START_MEMBER,
+                    RELAY,
+                    FAILOVER);
 
     /// The names that `--test` takes.
     private static final class Tests extends ArrayList<String> {
@@ -129,6 +145,7 @@ public final class SideBySide implements Callable<Integer> {
                     remove(command.label());
                 }
             }
+            removeAll(List.of(RELAY, FAILOVER));
             return this;
         }
     }
@@ -163,7 +180,7 @@ public final class SideBySide implements Callable<Integer> {
             split = ",",
             completionCandidates = Tests.class,
             description =
-                    "Tests to run: ${COMPLETION-CANDIDATES}. Default: all but those from arset to xnack, which need Redis 8.8.")
+                    "Tests to run: ${COMPLETION-CANDIDATES}. Default: all but those from arset to xnack, which need Redis 8.8, and relay and failover, which need Dunlin as the last server.")
     private List<String> tests = new Tests().forAnyServer();
 
     @Option(
@@ -399,6 +416,11 @@ public final class SideBySide implements Callable<Integer> {
                 starts.addAll(rounds);
             }
         }
+        if (asksFor(RELAY)) {
+            throughput.addAll(RelayTest.run(specs.getLast(), pinning, effort, report));
+        }
+        List<FailoverResult> failovers =
+                asksFor(FAILOVER) ? FailoverTest.run(specs, effort, report) : List.of();
         PersistenceResult persistence =
                 new PersistenceTests(specs, pinning, effort, report)
                         .run(this::asksFor, clients, pipelines);
@@ -414,6 +436,7 @@ public final class SideBySide implements Callable<Integer> {
                 eviction,
                 churn,
                 starts,
+                failovers,
                 persistence);
     }
 

@@ -50,6 +50,11 @@ public record Effort(
                 OTHERS_SHARE_MAX);
     }
 
+    /// {@return this effort for a server with replicas} Their CPU time counts as that of other processes, so no round is discarded.
+    Effort withReplicas() {
+        return new Effort(rounds, measured, warmUp, keys, loadKeys, quietWaitMax, Double.MAX_VALUE);
+    }
+
     /// {@return a new budget of waiting time}
     QuietMachine quietMachine(Pinning pinning) {
         return new QuietMachine(pinning, othersShareMax, quietWaitMax);

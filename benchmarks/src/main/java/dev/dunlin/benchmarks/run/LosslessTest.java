@@ -26,16 +26,7 @@ final class LosslessTest {
 
     LosslessTest(Pinning pinning, Effort effort, Report report, int clients) {
         this.pinning = pinning;
-        // The replica's CPU time counts as that of other processes, so no round is discarded.
-        this.effort =
-                new Effort(
-                        effort.rounds(),
-                        effort.measured(),
-                        effort.warmUp(),
-                        effort.keys(),
-                        effort.loadKeys(),
-                        effort.quietWaitMax(),
-                        Double.MAX_VALUE);
+        this.effort = effort.withReplicas();
         this.report = report;
         this.clients = clients;
     }

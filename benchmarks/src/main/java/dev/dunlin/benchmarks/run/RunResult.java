@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param eviction one entry per policy and server
 /// @param churn one entry per server and point
 /// @param starts one entry per round and server
+/// @param failovers one entry per server
 /// @param persistence what persistence costs
 public record RunResult(
         String takenAt,
@@ -36,6 +37,7 @@ public record RunResult(
         List<EvictionResult> eviction,
         List<ChurnResult> churn,
         List<ColdStartResult> starts,
+        List<FailoverResult> failovers,
         PersistenceResult persistence) {
     /// Writes the run as JSON; directories are made as needed.
     public void writeTo(Path file) throws IOException {

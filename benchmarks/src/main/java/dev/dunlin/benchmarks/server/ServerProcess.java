@@ -43,7 +43,7 @@ public final class ServerProcess implements AutoCloseable {
     private final ControlClient control;
     private final long pid;
     private @Nullable Supplier<SSLEngine> tls;
-    private int tlsPort;
+    private int loadPort;
 
     private ServerProcess(
             ServerSpec spec,
@@ -59,6 +59,7 @@ public final class ServerProcess implements AutoCloseable {
         this.keepsDirectory = keepsDirectory;
         this.process = process;
         this.port = port;
+        this.loadPort = port;
         // An interrupted run must not leave a server behind.
         this.killer = new Thread(() -> destroyAll(processes(process)));
         Runtime.getRuntime().addShutdownHook(killer);
@@ -153,13 +154,23 @@ public final class ServerProcess implements AutoCloseable {
 
     /// Opens a TLS port, which [#connect] uses from now on.
     public void useTls() throws IOException {
-        tlsPort = freePort();
-        tls = SelfSigned.serve(control, directory, tlsPort);
+        loadPort = freePort();
+        tls = SelfSigned.serve(control, directory, loadPort);
+    }
+
+    /// Lets [#connect] use another port that leads to this server.
+    void loadThrough(int otherPort) {
+        loadPort = otherPort;
+    }
+
+    /// Sends SIGKILL to the process that serves.
+    public void kill() {
+        ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
     }
 
     /// {@return the clients of `workload`, connected}
     public LoadGenerator connect(Workload workload) throws IOException {
-        return new LoadGenerator(tls == null ? port : tlsPort, tls, workload);
+        return new LoadGenerator(loadPort, tls, workload);
     }
 
     /// {@return the process that serves; it is not the launcher's when that started a child}

@@ -5,13 +5,17 @@ import static dev.dunlin.node.server.TestNodes.ask;
 import static dev.dunlin.node.server.TestNodes.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.clusterbus.testkit.Authority;
 import dev.dunlin.clusterbus.testkit.Ports;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,9 +29,15 @@ class OneShardPortsTest {
     private final List<Integer> primaryPorts = new ArrayList<>();
     private final List<Integer> sentinelPorts = new ArrayList<>();
 
+    private final List<Integer> tlsPrimaryPorts = new ArrayList<>();
+    @TempDir private Path dir;
+    private Authority.Issued certificate;
+
     @BeforeEach
-    void form(@TempDir Path dir) throws Exception {
+    void form() throws Exception {
+        certificate = new Authority(dir.resolve("ca")).issue("node");
         for (int i = 0; i < 3; i++) {
+            tlsPrimaryPorts.add(Ports.free());
             primaryPorts.add(Ports.free());
             sentinelPorts.add(Ports.free());
             nodes.add(
@@ -41,6 +51,14 @@ class OneShardPortsTest {
                             "0",
                             "save",
                             "",
+                            "tls-cert-file",
+                            certificate.certificate().toString(),
+                            "tls-key-file",
+                            certificate.key().toString(),
+                            "tls-ca-cert-file",
+                            certificate.ca().toString(),
+                            "tls-primary-port",
+                            "" + tlsPrimaryPorts.get(i),
                             "primary-port",
                             "" + primaryPorts.get(i),
                             "sentinel-port",
@@ -125,5 +143,96 @@ class OneShardPortsTest {
             assertThat(forger.hasReplyWithin(60_000)).isTrue();
             assertThat(forger.send("x".repeat(50)).isClosedByPeer()).isTrue();
         }
+    }
+
+    @Test
+    void givenTls_whenAReplicaRelays_thenThePrimaryChecksTheClientsCertificate() throws Exception {
+        SocketFactory known = certificate.files().load().context().getSocketFactory();
+        for (int port : tlsPrimaryPorts) {
+            try (var client = new RawConnection(port, known)) {
+                assertThat(client.call("MSET", "a", "" + port, "b", "2")).isEqualTo("+OK");
+            }
+            assertThat(ask(nodes.getFirst(), "GET", "a")).isEqualTo("$" + port);
+        }
+        var forged = new Authority(dir.resolve("forged/ca")).issue("stranger");
+        var stranger = new Authority.Issued(forged.certificate(), forged.key(), certificate.ca());
+        try (var client =
+                new RawConnection(
+                        tlsPrimaryPorts.get(1),
+                        stranger.files().load().context().getSocketFactory())) {
+            assertThatThrownBy(() -> client.call("GET", "a"))
+                    .isInstanceOf(UncheckedIOException.class);
+        }
+    }
+
+    @Test
+    void givenAFullPrimary_whenAReplicaRelays_thenTheClientGetsTheUsualError() {
+        try (var admin = new RawConnection(nodes.getFirst().port())) {
+            assertThat(admin.call("CONFIG", "SET", "maxclients", "1")).isEqualTo("+OK");
+            try (var refused = new RawConnection(primaryPorts.get(1))) {
+                assertThat(refused.call("PING")).startsWith("-ERR max number of clients");
+            }
+            admin.call("CONFIG", "SET", "maxclients", "100");
+        }
+        try (var client = new RawConnection(primaryPorts.get(1))) {
+            assertThat(client.call("PING")).isEqualTo("+PONG");
+        }
+    }
+
+    @Test
+    void givenARelayedClientThatDoesNotRead_whenOthersWork_thenItsRepliesWaitAtThePrimary() {
+        String value = "v".repeat(1 << 20);
+        int replies = 40;
+        try (var slow = new RawConnection(primaryPorts.get(1));
+                var other = new RawConnection(primaryPorts.get(1))) {
+            other.call("SET", "large", value);
+            slow.call("CLIENT", "SETNAME", "slow");
+            slow.send("GET large\r\n".repeat(replies) + "INCR done\r\n");
+            await(
+                    "replies wait at the primary",
+                    30,
+                    () ->
+                            other.call("CLIENT", "LIST")
+                                    .lines()
+                                    .anyMatch(line ->
+                                            line.contains(" name=slow ")
+                                                    && !line.contains(" omem=0 ")));
+            for (int i = 1; i <= 1000; i++) {
+                assertThat(other.call("INCR", "count")).isEqualTo(":" + i);
+            }
+            assertThat(other.call("CLIENT", "LIST").lines())
+                    .anyMatch(line -> line.contains(" name=slow ") && !line.contains(" omem=0 "));
+            for (int i = 0; i < replies; i++) {
+                assertThat(slow.reply().equals("$" + value)).as("reply %d", i).isTrue();
+            }
+            assertThat(slow.reply()).isEqualTo(":1");
+        }
+    }
+
+    @Test
+    void givenSentinelFailover_whenItEnds_thenEverySentinelNamesANewPrimaryWithTheKeys() {
+        ask(nodes.getFirst(), "SET", "a", "1");
+        try (var sentinel = new RawConnection(sentinelPorts.getFirst())) {
+            await(
+                    "both replicas are listed",
+                    30,
+                    () -> sentinel.call("INFO").contains("slaves=2,sentinels=3"));
+            assertThat(sentinel.call("SENTINEL", "CKQUORUM", "mymaster"))
+                    .startsWith("+OK 3 usable");
+            assertThat(sentinel.call("SENTINEL", "FAILOVER", "mymaster")).isEqualTo("+OK");
+        }
+        await("the old primary follows", 30, () -> TestNodes.isSynced(nodes.getFirst()));
+        int winner = ask(nodes.get(1), "ROLE").startsWith("[$master") ? 1 : 2;
+        for (int port : sentinelPorts) {
+            try (var sentinel = new RawConnection(port)) {
+                await(
+                        "it names the winner",
+                        30,
+                        () ->
+                                sentinel.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")
+                                        .equals("[$127.0.0.1 $" + primaryPorts.get(winner) + "]"));
+            }
+        }
+        assertThat(ask(nodes.get(winner), "GET", "a")).isEqualTo("$1");
     }
 }

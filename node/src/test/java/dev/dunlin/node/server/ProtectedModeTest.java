@@ -35,35 +35,39 @@ class ProtectedModeTest {
         return inside(process, "", "redis-cli", List.of(Programs.words(words)));
     }
 
+    private Process start(Path log) throws IOException {
+        return new ProcessBuilder(
+                        Programs.words(
+                                "unshare",
+                                "-rn",
+                                "sh",
+                                "-c",
+                                "PATH=$PATH:/usr/sbin:/sbin; ip link set lo up && ip address add "
+                                        + OUTSIDE
+                                        + " dev lo && exec \"$@\"",
+                                "sh",
+                                ServerProcess.dunlin(List.of("-Xmx128m")),
+                                "--nodes",
+                                2,
+                                "--dir",
+                                dir,
+                                "--cluster-enabled yes",
+                                "--unixsocket s",
+                                "--primary-port 8379",
+                                "--tls-port 7379",
+                                "--tls-cert-file node.crt",
+                                "--tls-key-file node.key",
+                                "--tls-ca-cert-file ca.crt"))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+    }
+
     @Test
     void givenNoPassword_whenReachedFromAnotherAddress_thenOnlyTheRefusalComes() throws Exception {
         var issued = new Authority(dir).issue("node");
         Path log = dir.resolve("log");
-        Process nodes =
-                new ProcessBuilder(
-                                Programs.words(
-                                        "unshare",
-                                        "-rn",
-                                        "sh",
-                                        "-c",
-                                        "PATH=$PATH:/usr/sbin:/sbin; ip link set lo up && ip address add "
-                                                + OUTSIDE
-                                                + " dev lo && exec \"$@\"",
-                                        "sh",
-                                        ServerProcess.dunlin(List.of("-Xmx128m")),
-                                        "--nodes",
-                                        2,
-                                        "--dir",
-                                        dir,
-                                        "--cluster-enabled yes",
-                                        "--unixsocket s",
-                                        "--tls-port 7379",
-                                        "--tls-cert-file node.crt",
-                                        "--tls-key-file node.key",
-                                        "--tls-ca-cert-file ca.crt"))
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile())
-                        .start();
+        Process nodes = start(log);
         try {
             Await.until(
                     "both are ready",
@@ -109,6 +113,34 @@ class ProtectedModeTest {
                     "they have met",
                     60_000,
                     () -> cli(nodes, "-p", 6380, "CLUSTER", "NODES").contains("@16379 master"));
+        } finally {
+            nodes.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void givenNoPassword_whenAReplicaRelaysOverLoopback_thenThePrimaryStillRefusesTheOutsider()
+            throws Exception {
+        new Authority(dir).issue("node");
+        Path log = dir.resolve("log");
+        Process nodes = start(log);
+        try {
+            Await.until(
+                    "both are ready",
+                    120_000,
+                    () -> !nodes.isAlive() || Files.readString(log).contains("ready port=6380"));
+            cli(nodes, "-p", 6380, "CLUSTER", "MEET", "127.0.0.1", 6379);
+            cli(nodes, "CLUSTER", "ADDSLOTSRANGE", 0, 16383);
+            String id = cli(nodes, "CLUSTER", "MYID");
+            Await.until(
+                    "it follows",
+                    30_000,
+                    () -> cli(nodes, "-p", 6380, "CLUSTER", "REPLICATE", id).equals("OK"));
+            Await.until(
+                    "it relays", 30_000, () -> cli(nodes, "-p", 8380, "SET", "a", 1).equals("OK"));
+            cli(nodes, "-p", 6380, "CONFIG", "SET", "protected-mode", "no");
+
+            assertThat(cli(nodes, "-h", OUTSIDE, "-p", 8380, "GET", "a")).contains("DENIED");
         } finally {
             nodes.destroyForcibly().waitFor();
         }
