@@ -10,12 +10,12 @@ import { badge, card, empty, field, muted, pager, planButton, table } from '../w
 /** With more zones than this, they are not columns. */
 const ZONE_COLUMNS_MAX = 4;
 
-/** @param {ClusterNode} node @param {Shard} shard */
-function nodeTile(node, shard) {
+/** @param {ClusterNode} node @param {Shard} shard @param {boolean} withZone */
+function nodeTile(node, shard, withZone) {
   const name = address(node);
   const member = shard.inSync?.memberIds.includes(node.id);
   const lag = node.replicationLagBytes === undefined ? 'lag unknown' : `lag ${bytes(node.replicationLagBytes)}`;
-  const details = [isPrimary(node) ? count(node.keys ?? 0, 'key') : lag, bytes(node.usedMemoryBytes ?? 0), node.zone].filter(Boolean).join(' · ');
+  const details = [isPrimary(node) ? count(node.keys ?? 0, 'key') : lag, bytes(node.usedMemoryBytes ?? 0), withZone && node.zone].filter(Boolean).join(' · ');
   return h(`div.node${isPrimary(node) ? '.leads' : ''}${isOnline(node) ? '' : '.down'}`, { role: 'group', 'aria-label': name },
     h('strong', {}, name),
     h('p', {}, badge('plain', isPrimary(node) ? 'Primary' : 'Replica'), badge(isOnline(node) ? 'good' : 'bad', words(node.health.replace('NODE_HEALTH_', ''))),
@@ -33,8 +33,9 @@ const shardLabel = ({ primary, inSync }) => h('div.shard', {}, h('strong', {}, c
 /** @param {ClusterStatus} status @param {string} zone */
 function zoneCard(status, zone) {
   const nodes = status.nodes.filter((node) => node.zone === zone);
+  const primaries = nodes.filter(isPrimary).length;
   const exposed = onlyIn(owningShards(status), zone).length;
-  return card(`Zone ${zone}`, muted(`${count(nodes.length, 'node')}, ${nodes.filter(isPrimary).length} primary`),
+  return card(`Zone ${zone}`, muted(`${count(nodes.length, 'node')}, ${primaries} ${primaries === 1 ? 'primary' : 'primaries'}`),
     h('p', {}, exposed > 0 ? badge('warn', `No copy elsewhere for ${count(exposed, 'shard')}`) : badge('good', 'Every shard has a copy elsewhere')));
 }
 
@@ -59,7 +60,7 @@ export function topology() {
         shards.length === 0 ? empty('No node matches.') : paged(shards, (shown) => table(
           ['Shard', ...columns.map((zone) => (zone === undefined ? 'Nodes' : zone || 'Zone unknown'))],
           shown.map((shard) => [shardLabel(shard), ...columns.map((zone) =>
-            h('div.nodes', {}, shard.nodes.filter((node) => zone === undefined || node.zone === zone).map((node) => nodeTile(node, shard))))])))),
+            h('div.nodes', {}, shard.nodes.filter((node) => zone === undefined || node.zone === zone).map((node) => nodeTile(node, shard, zone === undefined))))])))),
     ];
   };
 }

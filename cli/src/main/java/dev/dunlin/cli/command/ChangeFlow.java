@@ -62,6 +62,9 @@ final class ChangeFlow {
         }
         if (!options.yes && !costsNothing(plan)) {
             approve(plan, commandWithYes);
+        } else if (format == OutputFormat.TABLE) {
+            session.terminal().err().print(PlanView.warnings(plan));
+            session.terminal().err().flush();
         }
         approved.run();
         Workflow started = start(plan);

@@ -65,7 +65,7 @@ final class PlanView {
         return text.append(warnings(plan)).toString();
     }
 
-    private static String warnings(Plan plan) {
+    static String warnings(Plan plan) {
         return plan.getWarningsList().stream()
                 .map(warning -> "Warning: " + Words.printable(warning) + "\n")
                 .collect(Collectors.joining());

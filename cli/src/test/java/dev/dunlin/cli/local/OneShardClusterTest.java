@@ -58,7 +58,17 @@ class OneShardClusterTest {
                             .contains(
                                     "keys of several slots", "use the primary port", "keys in db3");
                 }
-                cluster.ok("scale", "--shards", "3", "--replicas", "0", "--settle", "1", "--yes");
+                var grown =
+                        cluster.ok(
+                                "scale",
+                                "--shards",
+                                "3",
+                                "--replicas",
+                                "0",
+                                "--settle",
+                                "1",
+                                "--yes");
+                assertThat(grown.err()).contains("keys in db3");
                 load.awaitWrites(50);
                 load.stop();
                 assertThat(load.lostOrWrong()).isEmpty();
