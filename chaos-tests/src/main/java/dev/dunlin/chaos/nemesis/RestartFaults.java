@@ -74,8 +74,16 @@ final class RestartFaults {
                                 admin.await(
                                         "shard " + context.shard + " has no primary",
                                         () -> admin.primaryOf(context.shard).isPresent());
-                                admin.forget(oldId);
-                                admin.join(node, context.shard);
+                                if (admin.isLossless()
+                                        && context.cluster.settings().primaries() == 1) {
+                                    // A keeper cannot be forgotten until another node can take its
+                                    // place.
+                                    admin.join(node, context.shard);
+                                    admin.forget(oldId);
+                                } else {
+                                    admin.forget(oldId);
+                                    admin.join(node, context.shard);
+                                }
                                 return true;
                             });
                 });
