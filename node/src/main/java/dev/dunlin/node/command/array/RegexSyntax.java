@@ -3,8 +3,10 @@ package dev.dunlin.node.command.array;
 
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.RespError;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 
 /// Translates a regular expression of ARGREP for RE2/J, which matches in linear time.
@@ -37,8 +39,15 @@ final class RegexSyntax {
                     Map.entry("upper", "AZ"),
                     Map.entry("xdigit", "09AFaf"));
 
-    /// A translated part of the expression.
-    private record Part(String text, long size) {
+    /// A translated expression, or a part of it.
+    ///
+    /// @param text in the syntax of RE2/J
+    /// @param required every match has a byte of each of these sets, in this order
+    record Part(String text, long size, List<BitSet> required) {
+        Part(String text, long size) {
+            this(text, size, List.of());
+        }
+
         Part {
             if (size > SIZE_MAX) {
                 throw invalid(
@@ -62,19 +71,24 @@ final class RegexSyntax {
 
     /// @param source one char for each byte
     /// @throws CommandException when it is invalid
-    static String toRe2(String source, boolean ignoreCase) {
-        return new RegexSyntax(source, ignoreCase).alternatives().text;
+    static Part toRe2(String source, boolean ignoreCase) {
+        return new RegexSyntax(source, ignoreCase).alternatives();
     }
 
     private Part alternatives() {
         var text = new StringBuilder();
         long size = 0;
+        List<BitSet> required = new ArrayList<>();
+        boolean branches = false;
         while (peek() != END && (quoting || depth == 0 || peek() != ')')) {
-            Part part = !quoting && take("|") ? new Part("|", 1) : repeated(atom());
+            boolean branch = !quoting && take("|");
+            Part part = branch ? new Part("|", 1) : repeated(atom());
+            branches |= branch;
+            required.addAll(part.required);
             text.append(part.text);
             size += part.size;
         }
-        return new Part(text.toString(), size);
+        return new Part(text.toString(), size, branches ? List.of() : required);
     }
 
     private Part atom() {
@@ -111,7 +125,7 @@ final class RegexSyntax {
             // Without a colon, they apply to the rest of the enclosing group.
             Part rest = alternatives();
             ignoreCase = before;
-            return new Part("(?:" + rest.text + ")", rest.size);
+            return new Part("(?:" + rest.text + ")", rest.size, rest.required);
         }
         depth++;
         Part inner = alternatives();
@@ -120,7 +134,7 @@ final class RegexSyntax {
         }
         depth--;
         ignoreCase = before;
-        return new Part("(?:" + inner.text + ")", inner.size + 1);
+        return new Part("(?:" + inner.text + ")", inner.size + 1, inner.required);
     }
 
     /// Reads what follows `(?`. The flags `r` and `U` only choose between matches.
@@ -235,7 +249,10 @@ final class RegexSyntax {
             part =
                     operator == '{'
                             ? counted(part)
-                            : new Part("(?:" + part.text + ")" + (char) operator, part.size + 1);
+                            : new Part(
+                                    "(?:" + part.text + ")" + (char) operator,
+                                    part.size + 1,
+                                    operator == '+' ? part.required : List.of());
             // A question mark asks for the shortest match, which makes no difference here.
             if (!take("?") && (peek() == '*' || peek() == '+')) {
                 throw invalid("Invalid use of repetition operators");
@@ -263,7 +280,8 @@ final class RegexSyntax {
         String counts = Math.max(0, min) + "," + (max == END ? "" : max);
         return new Part(
                 "(?:" + part.text + "){" + counts + "}",
-                (part.size + 1) * Math.max(1, Math.max(min, max)));
+                (part.size + 1) * Math.max(1, Math.max(min, max)),
+                min > 0 ? part.required : List.of());
     }
 
     /// {@return the next decimal number, at most one above [#REPEAT_MAX], or [#END] if there is none}
@@ -315,7 +333,7 @@ final class RegexSyntax {
                     .append('}');
             from = members.nextSetBit(end);
         }
-        return new Part(text.append(']').toString(), 1);
+        return new Part(text.append(']').toString(), 1, List.of(members));
     }
 
     private int peek() {

@@ -11,6 +11,8 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.string.Glob;
+import java.util.BitSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the predicates of ARGREP. Letters are those of ASCII.
@@ -31,7 +33,8 @@ final class TextPredicates {
         boolean matches(long address, int bytes);
     }
 
-    private record Regex(String source, boolean ignoreCase, Pattern compiled) {}
+    private record Regex(
+            String source, boolean ignoreCase, Pattern compiled, List<BitSet> required) {}
 
     private @Nullable Regex last;
 
@@ -83,15 +86,31 @@ final class TextPredicates {
         Regex regex = last;
         if (regex == null || !regex.source.equals(source) || regex.ignoreCase != ignoreCase) {
             HeapRoom.require(REGEX_HEAP_BYTES);
+            RegexSyntax.Part translated = RegexSyntax.toRe2(source, ignoreCase);
             regex =
                     new Regex(
                             source,
                             ignoreCase,
-                            Pattern.compile(RegexSyntax.toRe2(source, ignoreCase)));
+                            Pattern.compile(translated.text()),
+                            translated.required());
             last = regex;
         }
         Matcher matcher = regex.compiled.matcher("");
-        return (address, bytes) -> matcher.reset(new NativeText(address, bytes)).find();
+        BitSet[] required = regex.required.toArray(BitSet[]::new);
+        return (address, bytes) ->
+                hasInOrder(required, address, bytes)
+                        && matcher.reset(new NativeText(address, bytes)).find();
+    }
+
+    /// Excludes most texts in one pass, which is much cheaper than the matcher.
+    private static boolean hasInOrder(BitSet[] required, long address, int bytes) {
+        int found = 0;
+        for (int i = 0; i < bytes && found < required.length; i++) {
+            if (required[found].get(Memory.getByte(address + i) & 0xFF)) {
+                found++;
+            }
+        }
+        return found == required.length;
     }
 
     /// Bytes in native memory, one char for each.
