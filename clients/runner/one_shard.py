@@ -32,11 +32,16 @@ class Application:
     producer: str
     # The name of a queue is appended. Empty for a Sentinel client.
     worker: str = ""
+    # Queues the failed jobs again, if the library keeps them without a retry.
+    requeue: str = ""
 
 
 APPLICATIONS = (
     Application("Celery", "python", "celery", "venv/bin/python failover_celery.py", "venv/bin/celery -A failover_celery worker -Q"),
-    Application("RQ", "python", "rq", "venv/bin/python failover_rq.py", "venv/bin/rq worker --url $REDIS_URL"),
+    Application(
+        "RQ", "python", "rq", "venv/bin/python failover_rq.py", "venv/bin/rq worker --url $REDIS_URL",
+        requeue="venv/bin/rq requeue --url $REDIS_URL --queue now --all",
+    ),
     Application("Sidekiq", "ruby", "sidekiq", "ruby failover_sidekiq.rb", "sidekiq -r ./failover_sidekiq.rb -q"),
     Application("redis-py", "python", "redis", "venv/bin/python failover_sentinel.py"),
     Application("ioredis", "js", "ioredis", "node failover-sentinel.js"),
@@ -166,12 +171,15 @@ class Trial:
                 self.await_progress("after the failover")
             with self.worker("later"):
                 wait_until("the second worker starts", lambda: any(number % 2 for number in self.done()))
-                missing = self.missing()
+                missing = undone = self.missing()
+                if undone and self.application.requeue:
+                    with self.running("requeue.log", self.application.requeue):
+                        missing = self.missing()
         may_lose = self.killed and self.cluster.durability == "async"
         if missing and not may_lose:
             raise TrialError(f"accepted, but not done: {sorted(missing)}")
-        errors = len(self.printed("error "))
-        return "ok" + (f", {len(missing)} lost" if missing else "") + (f", {errors} failed" if errors else "")
+        counts = {"lost": len(missing), "requeued": len(undone - missing), "failed": len(self.printed("error "))}
+        return ", ".join(["ok", *(f"{count} {word}" for word, count in counts.items() if count)])
 
 
 def try_all(applications: list[Application], port: int) -> tuple[list[str], bool]:

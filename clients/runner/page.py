@@ -30,6 +30,8 @@ ONE_SHARD = """
 
 These applications use [a cluster with one shard](one-shard.md), with their default settings. A producer sends jobs or writes while the primary
 changes. Afterwards, everything that the library had accepted must be done. `failed` counts the calls that raised an error in the producer.
+`lost` is allowed only when an asynchronous primary is killed. RQ marks a job as failed if its connection closes; `requeued` counts
+the jobs that ran after `rq requeue`.
 `bin/dev clients --one-shard` writes this table.
 
 | Library | Version | Connects by | Planned failover | Primary killed | Planned failover, lossless | Primary killed, lossless |
