@@ -55,7 +55,8 @@ final class HsetexCommand {
         HashValue hash = there != null ? there : Hashes.writeOrCreate(ctx, args, 1);
         var changes = new FieldChanges(ctx, args, hash);
         for (int i = options.fields().first(); i < options.fields().end(); i += 2) {
-            hash.putInteger(args.address(i), args.bytes(i), 0);
+            // A long value makes the hash a table.
+hash.put(args.address(i), args.bytes(i), args.address(i + 1), args.bytes(i + 1));
             changes.delete(i);
         }
         ctx.changed(args, 1, 0);
