@@ -169,7 +169,8 @@ final class ArrayGenerator {
                             "007",
                             "1.0",
                             "9223372036854775807",
-                            "\u00e9\u00c9\0",
+                            // In Redis, `$` also matches before a zero byte.
+                            "\0\u00e9\u00c9",
                             "a\nb");
             case 2, 3, 4 -> r.nextInt(2000) / 8.0 - 100 + "";
             case 5 -> r.nextInt(pick(r, 100, Integer.MAX_VALUE)) + "." + r.nextInt(1000);

@@ -127,7 +127,7 @@ class CompatibilityTest {
                             "decimal fractions are computed exactly, so the last digits can differ from those of Redis; there is no `-0`"),
                     Map.entry(
                             "argrep",
-                            "regular expressions have [a size limit](limits.md#size); `\\<` and `\\>` are the same as `\\b`; approximate matching (`{~1}`), `(?n)` and comments are refused"),
+                            "regular expressions have [a size limit](limits.md#size); `\\<` and `\\>` are the same as `\\b`; `$` does not match before a zero byte; approximate matching (`{~1}`), `(?n)` and comments are refused"),
                     Map.entry(
                             "arget",
                             "a number of 17 digits that Redis has saved as a float can come back as a shorter text of the same float"),

@@ -265,7 +265,9 @@ enum LaterCommands {
                     yield command.contains("DESTROY")
                             ? words("XLEN", stream)
                             : command.stream()
-                                    .map(word -> word.replaceAll("^(s[012]|k1)$", "trimmed$1").replace("trimmeds", "trimmed"))
+                                    .map(word ->
+                                            word.replaceAll("^(s[012]|k1)$", "trimmed$1")
+                                                    .replace("trimmeds", "trimmed"))
                                     .toList();
                 }
             };

@@ -56,7 +56,7 @@ final class HsetexCommand {
         var changes = new FieldChanges(ctx, args, hash);
         for (int i = options.fields().first(); i < options.fields().end(); i += 2) {
             // A long value makes the hash a table.
-hash.put(args.address(i), args.bytes(i), args.address(i + 1), args.bytes(i + 1));
+            hash.put(args.address(i), args.bytes(i), args.address(i + 1), args.bytes(i + 1));
             changes.delete(i);
         }
         ctx.changed(args, 1, 0);
