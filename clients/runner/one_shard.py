@@ -22,6 +22,7 @@ NUMBERS = 40
 STEP_SECONDS = 90
 # A job counts as lost when the workers have done nothing for this long.
 IDLE_SECONDS = 8
+WORKER_ENDED = "the worker has ended"
 
 
 @dataclass(frozen=True)
@@ -127,7 +128,12 @@ class Trial:
             process.wait()
 
     def worker(self, queue: str) -> contextlib.AbstractContextManager[None]:
-        return self.running(f"{queue}.log", f"{self.application.worker} {queue}") if self.application.worker else contextlib.nullcontext()
+        """A worker that ends is started again, as by a service manager."""
+        supervised = f"sh -c 'while :; do {self.application.worker} {queue}; echo {WORKER_ENDED}; sleep 1; done'"
+        return self.running(f"{queue}.log", supervised) if self.application.worker else contextlib.nullcontext()
+
+    def restarts(self) -> int:
+        return (self.files / "now.log").read_text().count(WORKER_ENDED) if self.application.worker else 0
 
     def printed(self, word: str) -> list[str]:
         complete = (self.files / "producer.log").read_text().split("\n")[:-1]
@@ -176,10 +182,9 @@ class Trial:
                     with self.running("requeue.log", self.application.requeue):
                         missing = self.missing()
         may_lose = self.killed and self.cluster.durability == "async"
-        if missing and not may_lose:
-            raise TrialError(f"accepted, but not done: {sorted(missing)}")
-        counts = {"lost": len(missing), "requeued": len(undone - missing), "failed": len(self.printed("error "))}
-        return ", ".join(["ok", *(f"{count} {word}" for word, count in counts.items() if count)])
+        counts = {"lost": len(missing), "requeued": len(undone - missing), "failed": len(self.printed("error ")), "restarted": self.restarts()}
+        verdict = "FAILED" if missing and not may_lose else "ok"
+        return ", ".join([verdict, *(f"{count} {word}" for word, count in counts.items() if count)])
 
 
 def try_all(applications: list[Application], port: int) -> tuple[list[str], bool]:
