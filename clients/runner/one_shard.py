@@ -182,7 +182,7 @@ class Trial:
                     with self.running("requeue.log", self.application.requeue):
                         missing = self.missing()
         may_lose = self.killed and self.cluster.durability == "async"
-        counts = {"lost": len(missing), "requeued": len(undone - missing), "failed": len(self.printed("error ")), "restarted": self.restarts()}
+        counts = {"not done": len(missing), "requeued": len(undone - missing), "failed": len(self.printed("error ")), "restarted": self.restarts()}
         verdict = "FAILED" if missing and not may_lose else "ok"
         return ", ".join([verdict, *(f"{count} {word}" for word, count in counts.items() if count)])
 

@@ -30,10 +30,10 @@ ONE_SHARD = """
 
 These applications use [a cluster with one shard](one-shard.md), with their default settings. A producer sends jobs or writes while the primary
 changes. Afterwards, everything that the library had accepted must be done. `failed` counts the calls that raised an error in the producer.
-`lost` is allowed only when an asynchronous primary is killed. RQ marks a job as failed if its connection closes; `requeued` counts
+`not done` is allowed only when an asynchronous primary is killed. RQ marks a job as failed if its connection closes; `requeued` counts
 the jobs that ran after `rq requeue`. Its worker can also end then; `restarted` counts the workers that were started again.
-Celery and Sidekiq can [lose the job that a worker is just taking](one-shard.md#jobs-in-delivery) in
-any column, so their results vary between runs.
+
+All three job queues can [miss the job that a worker is just taking](one-shard.md#jobs-in-delivery), so their results vary between runs.
 `bin/dev clients --one-shard` writes this table.
 
 | Library | Version | Connects by | Planned failover | Primary killed | Planned failover, lossless | Primary killed, lossless |
@@ -43,8 +43,8 @@ any column, so their results vary between runs.
 
 def sections() -> tuple[str, str]:
     """The page before the second table's heading, and that table's rows."""
-    first, _, second = (PAGE.read_text() if PAGE.exists() else "").partition(ONE_SHARD)
-    return first, second
+    first, _, second = (PAGE.read_text() if PAGE.exists() else "").partition(ONE_SHARD.partition("\n\n")[0])
+    return first, second.partition("---|\n")[2]
 
 
 def update_one_shard(new_rows: list[str]) -> None:
