@@ -141,9 +141,8 @@ final class DifferentialRun {
 
     private List<Answers> exchange(List<List<String>> commands) throws IOException {
         List<Answers> answers = new ArrayList<>();
-        for (int from = 0; from < commands.size(); from += BATCH_MAX) {
-            List<List<String>> batch =
-                    commands.subList(from, Math.min(commands.size(), from + BATCH_MAX));
+        for (int from = 0; from < commands.size(); from = answers.size()) {
+            List<List<String>> batch = commands.subList(from, endOfBatch(commands, from));
             theirs.send(batch);
             ours.send(batch);
             for (List<String> command : batch) {
@@ -151,6 +150,17 @@ final class DifferentialRun {
             }
         }
         return answers;
+    }
+
+    /// Valkey 9.1 can leave the rest of a pipeline in its query buffer after a command has blocked.
+    private int endOfBatch(List<List<String>> commands, int from) {
+        int end = Math.min(commands.size(), from + BATCH_MAX);
+        for (int i = from; i < end && peer.isValkey(); i++) {
+            if (commands.get(i).contains("BLOCK")) {
+                return i + 1;
+            }
+        }
+        return end;
     }
 
     /// {@return after how many commands the servers no longer held the same keys: all of them if they still do}
