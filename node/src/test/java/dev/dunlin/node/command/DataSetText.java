@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Everything that a server holds in its selected database, as text that is the same for equal data on any server.
@@ -114,9 +116,20 @@ final class DataSetText {
         }
         String text =
                 StreamDifferences.withoutUnused(kept, new Reply('*', "", List.of())).toString();
+        text = detail == Detail.EXACT ? text : withPossibleCounts(text);
         return detail.compareTo(Detail.OF_LOG) > 0
                 ? text.replaceAll(":\\d{13},", ":<time>,")
                 : text;
+    }
+
+    /// After a wrong ENTRIESREAD or ENTRIESADDED, a primary can count more entries as read than were added. A replica lowers that count, in Redis too.
+    private static String withPossibleCounts(String stream) {
+        Matcher added = Pattern.compile("\"entries-added\", :(\\d+)").matcher(stream);
+        long readMax = added.find() ? Long.parseLong(added.group(1)) : Long.MAX_VALUE;
+        return Pattern.compile("(?<=\"entries-read\", :)\\d+")
+                .matcher(stream)
+                .replaceAll(read -> "" + Math.min(readMax, Long.parseLong(read.group())))
+                .replaceAll("(?<=\"lag\", :)-\\d+", "0");
     }
 
     /// Fails with the first few lines that differ.

@@ -156,7 +156,7 @@ final class DifferentialRun {
     private int endOfBatch(List<List<String>> commands, int from) {
         int end = Math.min(commands.size(), from + BATCH_MAX);
         for (int i = from; i < end && peer.isValkey(); i++) {
-            if (commands.get(i).contains("BLOCK")) {
+            if (commands.get(i).stream().anyMatch("BLOCK"::equalsIgnoreCase)) {
                 return i + 1;
             }
         }
