@@ -29,6 +29,9 @@ final class DataSetText {
         OF_VALKEY_REPLICA
     }
 
+    /// Between a key and its element. No byte is this char, so two lines cannot get the same name.
+    private static final String PART = " \u2192 ";
+
     private DataSetText() {}
 
     /// {@return a line for each key, for each element of a hash, set or sorted set, and for the functions}
@@ -60,7 +63,7 @@ final class DataSetText {
             for (Reply element : server.call("VRANGE", key, "-", "+").elements()) {
                 String name = element.string();
                 lines.put(
-                        key + " " + name,
+                        key + PART + name,
                         server.call("VGETATTR", key, name)
                                 + " "
                                 + server.call("VEMB", key, name, "RAW").elements().get(1));
@@ -84,7 +87,7 @@ final class DataSetText {
         for (int i = 0; i < elements.size(); i += type.equals("set") ? 1 : 2) {
             String element = elements.get(i).string();
             lines.put(
-                    key + " " + element,
+                    key + PART + element,
                     switch (type) {
                         case "hash" ->
                                 elements.get(i + 1)
