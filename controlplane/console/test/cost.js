@@ -2,19 +2,24 @@
 // Measures what an open console costs the nodes.
 import { setTimeout } from 'node:timers/promises';
 
-const SECONDS = 15;
+/** The load is measured every 10 s, and the nodes are polled every 5 s. */
+const SECONDS = 10;
+const ROUNDS = 5;
 
-/** @param {import('./tab.js').Tab} tab @param {import('./cluster.js').Cluster} cluster */
+/** The two cases take turns, because new nodes get cheaper while their code is compiled. @param {import('./tab.js').Tab} tab @param {import('./cluster.js').Cluster} cluster */
 export async function measureCost(tab, cluster) {
-  /** @param {string} name */
-  async function measure(name) {
-    const before = cluster.cpuSeconds();
-    await setTimeout(SECONDS * 1000);
-    console.log(`${name}: each node uses ${((100 * (cluster.cpuSeconds() - before)) / SECONDS / cluster.ports.length).toFixed(2)} % of a core`);
+  /** @type {[string, string, number[]][]} */
+  const cases = [['no console', 'about:blank', []], ['overview open', cluster.url, []]];
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const [, url, percents] of cases) {
+      await tab.page.goto(url);
+      const before = cluster.cpuSeconds();
+      await setTimeout(SECONDS * 1000);
+      percents.push((100 * (cluster.cpuSeconds() - before)) / SECONDS / cluster.ports.length);
+    }
   }
-  await tab.go('Overview');
-  await measure('overview open');
-  await tab.page.goto('about:blank');
-  await measure('no console');
-  await tab.page.goto(cluster.url);
+  for (const [name, , percents] of cases) {
+    const rounds = percents.map((percent) => percent.toFixed(2)).join(', ');
+    console.log(`${name}: each node uses ${percents.sort((a, b) => a - b)[ROUNDS >> 1]?.toFixed(2)} % of a core (rounds: ${rounds})`);
+  }
 }

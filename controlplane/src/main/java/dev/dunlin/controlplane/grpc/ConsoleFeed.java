@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 /// Thread: any. The poller reports one poll at a time.
 final class ConsoleFeed {
     private static final long SAMPLE_NS = TimeUnit.SECONDS.toNanos(4);
-    private static final long POLL_MS = 2000;
+    private static final long POLL_MS = 2500;
     private static final long POLL_DURING_WORKFLOW_MS = 500;
 
     /// Each node's reply lists all nodes. From 250 nodes on, the poller's own five seconds are shorter.
