@@ -260,6 +260,11 @@ final class Trial implements AutoCloseable {
         if (place instanceof ClientPods) {
             place.open();
         }
+        if (settings.oneShard()) {
+            // redis-py forgets its seed. If it connects before the replicas have joined, it knows
+            // only the primary.
+            settle();
+        }
         clients.start();
     }
 
