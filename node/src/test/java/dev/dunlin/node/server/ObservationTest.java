@@ -20,6 +20,8 @@ class ObservationTest {
     /// What Redis 7.2 has and 7.0 has not, then what came even later or is ours.
     private static final List<String> LATER_FIELDS =
             List.of(
+                    "primary_port_clients",
+                    "cross_slot_commands",
                     "total_blocking_keys",
                     "total_blocking_keys_on_nokey",
                     "eventloop_cycles",
