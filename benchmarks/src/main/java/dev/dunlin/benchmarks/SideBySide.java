@@ -13,6 +13,7 @@ import dev.dunlin.benchmarks.run.ChurnTest;
 import dev.dunlin.benchmarks.run.ColdStartResult;
 import dev.dunlin.benchmarks.run.ColdStartTest;
 import dev.dunlin.benchmarks.run.DataSet;
+import dev.dunlin.benchmarks.run.DeployedTest;
 import dev.dunlin.benchmarks.run.Effort;
 import dev.dunlin.benchmarks.run.EvictionResult;
 import dev.dunlin.benchmarks.run.EvictionTest;
@@ -78,10 +79,11 @@ import picocli.CommandLine.Spec;
             "",
             "Columns: CPU us/op is the server's own CPU time per operation, the steadiest figure of all. Latencies are of"
                     + " whole batches. CPU is its ratio to the reference (below 1 is cheaper), gen the generator's share"
-                    + " of its core: close to 100 %% the generator was the limit.",
+                    + " of its core: close to 100 %% the generator was the limit. replica is the replica's CPU time per operation, with --deployed.",
             "",
             "Examples:",
             "  bench --quick                                     a first look, some two minutes",
+            "  bench --deployed --beside redis-8.8,valkey-9.1    as in a container, with a replica; 20 minutes",
             "  bench --test set,get --pipeline 1,16,64           three cells each, full rounds",
             "  bench --test set --clients 200 --value-bytes 1024",
             "  bench --test memory,stall                         bytes per key; longest stall while loading",
@@ -252,6 +254,12 @@ public final class SideBySide implements Callable<Integer> {
     private boolean overview;
 
     @Option(
+            names = "--deployed",
+            description =
+                    "Measure as the Helm chart deploys: cluster mode, appendfsync everysec, maxmemory, a replica, epoll. Without --test: SET and GET from 64 bytes to 1 MB, latency at a fixed rate, and a cache with eviction. Needs 20 GB of disk.")
+    private boolean deployed;
+
+    @Option(
             names = "--tls",
             description =
                     "Measure commands over TLS 1.3. Leaves out the other tests; needs openssl.")
@@ -357,14 +365,14 @@ public final class SideBySide implements Callable<Integer> {
                 versions.put(each.name(), about);
                 report.note(each.name() + ": " + about);
             }
-            var test = new ThroughputTest(running, pinning, effort);
-            if (!cells.isEmpty()) {
+            if (!deployed && !cells.isEmpty()) {
+                var test = new ThroughputTest(running, pinning, effort);
                 report.throughputHead();
-            }
-            for (Workload cell : cells) {
-                ThroughputResult result = test.run(cell);
-                throughput.add(result);
-                report.throughput(result, effort.rounds());
+                for (Workload cell : cells) {
+                    ThroughputResult result = test.run(cell);
+                    throughput.add(result);
+                    report.throughput(result, effort.rounds());
+                }
             }
             if (asksFor(STALL)) {
                 stall = new StallTest(running, pinning, effort).run();
@@ -389,6 +397,10 @@ public final class SideBySide implements Callable<Integer> {
             for (ServerProcess server : running.reversed()) {
                 server.close();
             }
+        }
+        if (deployed) {
+            throughput.addAll(
+                    new DeployedTest(pinning, effort, report).run(specs, cells, !namesTests()));
         }
         List<MemoryResult> memory = new ArrayList<>();
         for (DataSet data : dataSets()) {
@@ -479,7 +491,22 @@ public final class SideBySide implements Callable<Integer> {
                 tolerate / 100.0);
     }
 
+    private boolean namesTests() {
+        return requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--test");
+    }
+
     private List<Workload> cells(Effort effort) {
+        if (deployed && tls) {
+            throw new IllegalArgumentException(
+                    "--deployed and --tls cannot be combined; choose one");
+        }
+        if (deployed && !namesTests()) {
+            if (overview || !pipelines.isEmpty() || !clients.isEmpty() || !valueBytes.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "--deployed chooses pipelines, clients and sizes itself; add --test to choose others");
+            }
+            return DeployedTest.usualCells(effort.keys());
+        }
         List<String> known = new Tests();
         List<Command> commands = new ArrayList<>();
         for (String named : tests) {
@@ -490,12 +517,9 @@ public final class SideBySide implements Callable<Integer> {
             }
             if (!OTHER_TESTS.contains(test) && !PersistenceTests.NAMES.contains(test)) {
                 commands.add(Command.valueOf(test.toUpperCase(Locale.ROOT)));
-            } else if (tls
-                    && requireNonNull(spec)
-                            .commandLine()
-                            .getParseResult()
-                            .hasMatchedOption("--test")) {
-                throw new IllegalArgumentException("--tls measures commands only, not " + test);
+            } else if ((tls || deployed) && namesTests()) {
+                throw new IllegalArgumentException(
+                        (tls ? "--tls" : "--deployed") + " measures commands only, not " + test);
             }
         }
         if (pipelines.isEmpty() && clients.isEmpty() && valueBytes.isEmpty()) {
@@ -527,7 +551,7 @@ public final class SideBySide implements Callable<Integer> {
     }
 
     private boolean asksFor(String test) {
-        return !tls && tests.stream().anyMatch(test::equalsIgnoreCase);
+        return !tls && !deployed && tests.stream().anyMatch(test::equalsIgnoreCase);
     }
 
     private Path resultFile() throws IOException {

@@ -110,6 +110,30 @@ class SideBySideTest {
     }
 
     @Test
+    void givenDeployed_whenMeasured_thenTheReplicaHasItsCpuTimeAndTheCacheEvicts()
+            throws IOException {
+        String options =
+                "--deployed --quick --pin none --wait 0 --rounds 1 --keys 20000 --keep deployed --server one="
+                        + REDIS
+                        + " --results "
+                        + results;
+
+        Run run = run(options.split(" ", -1));
+
+        assertThat(run.exitCode).as(run.output).isZero();
+        assertThat(run.output)
+                .contains("1 MB", "at a fixed rate")
+                .containsPattern("one evicted [1-9]");
+        JsonNode cells =
+                new ObjectMapper()
+                        .readTree(results.resolve("kept/deployed.json").toFile())
+                        .at("/throughput");
+        assertThat(cells.findValuesAsText("command")).startsWith("SET").endsWith("MIXED");
+        assertThat(cells.get(0).findValue("replicaCpuMicros").asDouble()).isPositive();
+        assertThat(run("--deployed", "--test", "memory").output).contains("commands only");
+    }
+
+    @Test
     void givenAServerThatDoesNotStart_whenRun_thenItsOutputIsShown() {
         Run run = run("--pin", "none", "--server", "broken=sh -c echo");
 

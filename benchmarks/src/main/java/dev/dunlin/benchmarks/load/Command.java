@@ -6,6 +6,7 @@ import static dev.dunlin.benchmarks.load.Word.number;
 import static dev.dunlin.benchmarks.load.Word.text;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,8 @@ public enum Command {
                                                    request("XREADGROUP", "GROUP", "group", "reader", "COUNT", "1", "CLAIM", "60000", "STREAMS", "xnack", ">")),
     /// What a client of Redis sends to have a write synced on the primary and on a replica.
     SET_WAITAOF       ("+*",    "SET",             request("SET", number("key:"), VALUE), request("WAITAOF", "1", "1", "0")),
+    /// What a cache gets: nine GET for each SET with a TTL, on keys with a Zipf distribution.
+    MIXED             ("+$",    null,              mostlyReads()),
 
     FILL_LPOP         (":",     null,              request("RPUSH", "lpop", VALUE)),
     FILL_RPOP         (":",     null,              request("RPUSH", "rpop", VALUE)),
@@ -130,6 +133,13 @@ public enum Command {
         return request(request.toArray());
     }
 
+    private static Request[] mostlyReads() {
+        var requests = new Request[10];
+        Arrays.fill(requests, request("GET", number("key:")));
+        requests[0] = request("SET", number("key:"), VALUE, "EX", "60");
+        return requests;
+    }
+
     private static Request tenKeys() {
         List<Word> request = new ArrayList<>();
         request.add(text("MSET"));
@@ -162,7 +172,7 @@ public enum Command {
 
     /// {@return whether it is only a part of other tests, such as filling their keys}
     public boolean isAuxiliary() {
-        return name().startsWith("FILL_") || this == SET_WAITAOF;
+        return name().startsWith("FILL_") || this == SET_WAITAOF || this == MIXED;
     }
 
     /// {@return whether Redis has had it only since 8.8, or one of the releases just before}

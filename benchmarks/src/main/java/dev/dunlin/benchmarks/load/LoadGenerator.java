@@ -93,7 +93,10 @@ public final class LoadGenerator implements AutoCloseable {
     private LoadResult measure(
             Duration warmUp, Duration longest, BooleanSupplier goesOn, Meter meter)
             throws IOException {
-        numbers = KeyNumbers.random(workload.keys());
+        numbers =
+                workload.command() == Command.MIXED
+                        ? KeyNumbers.zipf(workload.keys(), System.nanoTime())
+                        : KeyNumbers.random(workload.keys());
         begin(Long.MAX_VALUE);
         turnUntil(System.nanoTime() + warmUp.toNanos(), () -> true);
         meter.windowOpened();
@@ -109,6 +112,11 @@ public final class LoadGenerator implements AutoCloseable {
         toStart = 0;
         drain();
         return new LoadResult(operations, closed - opened, latencies.copy());
+    }
+
+    /// {@return how many requests were answered so far, within measured windows or not}
+    public long answered() {
+        return completedEver;
     }
 
     /// Sends every key once, in order.

@@ -26,7 +26,7 @@ public final class Report {
         line(
                 format(
                         ROOT,
-                        "%-12s %4s %5s %6s  %-12s %10s %9s %9s %9s %9s  %-22s %5s %4s",
+                        "%-12s %4s %5s %6s  %-12s %10s %9s %9s %9s %9s  %-22s %5s %4s %9s",
                         "test",
                         "pipe",
                         "conns",
@@ -39,7 +39,8 @@ public final class Report {
                         "p99.9 us",
                         "ratio (lowest..highest)",
                         "CPU",
-                        "gen"));
+                        "gen",
+                        "replica"));
     }
 
     /// One workload: a line per server.
@@ -49,11 +50,11 @@ public final class Report {
             line(
                     format(
                             ROOT,
-                            "%-12s %4d %5d %4d B  ! no clean round: other processes used the cores",
+                            "%-12s %4d %5d %6s  ! no clean round: other processes used the cores",
                             cell.command(),
                             cell.pipeline(),
                             cell.clients(),
-                            cell.valueBytes()));
+                            size(cell.valueBytes())));
             return;
         }
         boolean first = true;
@@ -62,31 +63,34 @@ public final class Report {
                     first
                             ? format(
                                     ROOT,
-                                    "%-12s %4d %5d %4d B",
+                                    "%-12s %4d %5d %6s",
                                     cell.command(),
                                     cell.pipeline(),
                                     cell.clients(),
-                                    cell.valueBytes())
+                                    size(cell.valueBytes()))
                             : " ".repeat(30);
             first = false;
             ThroughputResult.Ratio ratio = result.throughputRatio(server);
             List<Sample> samples = server.samples();
+            double replicaMicros = Median.of(samples, Sample::replicaCpuMicros);
             line(
                     format(
-                            ROOT,
-                            "%-30s  %-12s %10.0f %9.3f %9.1f %9.1f %9.1f  %5.2f (%.2f..%.2f)      %5.2f %3.0f%%",
-                            what,
-                            server.name(),
-                            server.throughput(),
-                            server.cpuMicros(),
-                            Median.of(samples, Sample::p50Micros),
-                            Median.of(samples, Sample::p99Micros),
-                            Median.of(samples, Sample::p999Micros),
-                            ratio.median(),
-                            ratio.low(),
-                            ratio.high(),
-                            result.cpuRatio(server),
-                            100 * Median.of(samples, Sample::generatorShare)));
+                                    ROOT,
+                                    "%-30s  %-12s %10.0f %9.3f %9.1f %9.1f %9.1f  %5.2f (%.2f..%.2f)      %5.2f %3.0f%% %9s",
+                                    what,
+                                    server.name(),
+                                    server.throughput(),
+                                    server.cpuMicros(),
+                                    Median.of(samples, Sample::p50Micros),
+                                    Median.of(samples, Sample::p99Micros),
+                                    Median.of(samples, Sample::p999Micros),
+                                    ratio.median(),
+                                    ratio.low(),
+                                    ratio.high(),
+                                    result.cpuRatio(server),
+                                    100 * Median.of(samples, Sample::generatorShare),
+                                    replicaMicros == 0 ? "" : format(ROOT, "%.3f", replicaMicros))
+                            .stripTrailing());
         }
         int clean = result.servers().getFirst().samples().size();
         if (clean < roundsWanted) {
@@ -100,6 +104,12 @@ public final class Report {
         if (result.generatorShare() > GENERATOR_LIMIT) {
             line("      ! the generator's core was full: judge by CPU per operation");
         }
+    }
+
+    private static String size(int bytes) {
+        return bytes < 10_000
+                ? bytes + " B"
+                : bytes < 1 << 20 ? (bytes >> 10) + " KB" : (bytes >> 20) + " MB";
     }
 
     /// The memory table.

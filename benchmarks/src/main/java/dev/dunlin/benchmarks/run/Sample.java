@@ -5,6 +5,7 @@ package dev.dunlin.benchmarks.run;
 ///
 /// @param operationsPerSecond requests answered per second
 /// @param serverCpuMicros server CPU time per operation
+/// @param replicaCpuMicros CPU time of the server's replica per operation; 0 when none is measured
 /// @param p50Micros median latency of a batch
 /// @param p99Micros its 99th percentile
 /// @param p999Micros its 99.9th percentile
@@ -14,6 +15,7 @@ package dev.dunlin.benchmarks.run;
 public record Sample(
         double operationsPerSecond,
         double serverCpuMicros,
+        double replicaCpuMicros,
         double p50Micros,
         double p99Micros,
         double p999Micros,

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.benchmarks.run;
 
+import dev.dunlin.benchmarks.load.Command;
 import dev.dunlin.benchmarks.load.LoadResult;
+import dev.dunlin.benchmarks.load.SteadyLoad;
 import dev.dunlin.benchmarks.load.Workload;
 import dev.dunlin.benchmarks.os.Pinning;
 import dev.dunlin.benchmarks.server.ServerProcess;
@@ -13,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.HdrHistogram.Histogram;
 
 /// Drives one workload at each server in turn, round by round, so that disturbances of the machine hit all servers alike.
 ///
@@ -55,12 +58,29 @@ public final class ThroughputTest {
             prepare(server, workload);
             warmUp(server, workload);
         }
+        return rounds(workload, server -> sample(server, workload, SETTLE));
+    }
+
+    /// {@return the same for requests at a fixed rate: a thousand a second from each client} The servers must be warm.
+    ThroughputResult runAtFixedRate(Workload workload) throws IOException {
+        for (ServerProcess server : servers) {
+            prepare(server, workload);
+            sampleAtFixedRate(server, workload);
+        }
+        return rounds(workload, server -> sampleAtFixedRate(server, workload));
+    }
+
+    private interface Sampler {
+        Sample take(ServerProcess server) throws IOException;
+    }
+
+    private ThroughputResult rounds(Workload workload, Sampler sampler) throws IOException {
         QuietMachine quiet = effort.quietMachine(pinning);
         List<List<Sample>> rounds = new ArrayList<>();
         int tried = 0;
         while (rounds.size() < effort.rounds() && tried < effort.attemptsMax()) {
             quiet.await();
-            List<Sample> round = round(workload, tried % 2 == 1);
+            List<Sample> round = round(sampler, tried % 2 == 1);
             tried++;
             if (round.stream().allMatch(s -> s.isClean(effort.othersShareMax()))) {
                 rounds.add(round);
@@ -91,10 +111,10 @@ public final class ThroughputTest {
     }
 
     /// {@return one sample per server, in the servers' order whatever order they were measured in}
-    private List<Sample> round(Workload workload, boolean backwards) throws IOException {
+    private List<Sample> round(Sampler sampler, boolean backwards) throws IOException {
         List<Sample> samples = new ArrayList<>();
         for (ServerProcess server : backwards ? servers.reversed() : servers) {
-            samples.add(sample(server, workload, SETTLE));
+            samples.add(sampler.take(server));
         }
         if (backwards) {
             Collections.reverse(samples);
@@ -106,14 +126,33 @@ public final class ThroughputTest {
             throws IOException {
         var meter = new WindowMeter(server.pid(), pinning);
         boolean waits = waitingForAof.contains(server);
-        double operationsPerRequest = waits ? 0.5 : 1;
-        LoadResult load;
+
+        var replica = new ReplicaMeter(server);
         try (var generator = server.connect(waits ? workload.withWaitAof() : workload)) {
-            load = generator.measure(warmUp, effort.measured(), meter);
+            LoadResult load = generator.measure(warmUp, effort.measured(), meter);
+            return figures(load, waits ? 0.5 : 1, meter, replica.finish(generator.answered()));
         }
+    }
+
+    private Sample sampleAtFixedRate(ServerProcess server, Workload workload) throws IOException {
+        var replica = new ReplicaMeter(server);
+        var meter = new WindowMeter(server.pid(), pinning);
+        Histogram latencies = SteadyLoad.run(server.port(), workload, effort.measured());
+        meter.windowClosed();
+        var load =
+                new LoadResult(latencies.getTotalCount(), effort.measured().toNanos(), latencies);
+        return figures(load, 1, meter, replica.finish(load.operations()));
+    }
+
+    private static Sample figures(
+            LoadResult load,
+            double operationsPerRequest,
+            WindowMeter meter,
+            double replicaCpuMicros) {
         return new Sample(
                 load.throughput() * operationsPerRequest,
                 meter.serverNanos() / 1e3 / Math.max(1, load.operations() * operationsPerRequest),
+                replicaCpuMicros,
                 load.latencyMicros(50),
                 load.latencyMicros(99),
                 load.latencyMicros(99.9),
@@ -128,8 +167,12 @@ public final class ThroughputTest {
         if (loading != null && loading.equals(loaded.get(server))) {
             return;
         }
-        server.control().ask("FLUSHALL");
         loaded.remove(server);
+        if (workload.command() == Command.MIXED) {
+            // Its keys are loaded by the test that sets the memory limit.
+            return;
+        }
+        server.control().ask("FLUSHALL");
         List<String> preparation = workload.command().preparation();
         if (!preparation.isEmpty()) {
             server.control().ask(preparation.toArray(String[]::new));
@@ -140,6 +183,7 @@ public final class ThroughputTest {
         try (var generator = server.connect(loading)) {
             generator.sendAll();
         }
+        server.settle();
         loaded.put(server, loading);
     }
 }

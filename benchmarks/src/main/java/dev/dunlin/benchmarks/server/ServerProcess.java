@@ -44,6 +44,7 @@ public final class ServerProcess implements AutoCloseable {
     private final long pid;
     private @Nullable Supplier<SSLEngine> tls;
     private int loadPort;
+    private @Nullable ServerProcess replica;
 
     private ServerProcess(
             ServerSpec spec,
@@ -161,6 +162,41 @@ public final class ServerProcess implements AutoCloseable {
     /// Lets [#connect] use another port that leads to this server.
     void loadThrough(int otherPort) {
         loadPort = otherPort;
+    }
+
+    /// Names the replica that is measured together with this server. Both must have an append-only file.
+    void measureWith(ServerProcess follower) {
+        replica = follower;
+    }
+
+    /// {@return the replica that is measured together with this server, or null}
+    public @Nullable ServerProcess replica() {
+        return replica;
+    }
+
+    /// Waits until that replica has applied all writes.
+    ///
+    /// @throws IOException when it needed a second full sync, because it then has not done the work that is measured
+    public void awaitReplica() throws IOException {
+        if (replica == null) {
+            return;
+        }
+        // WAIT covers only what was logged before the last write of its client.
+        control.ask("SET", "marker", "1");
+        if (!control.ask("WAIT", "1", "30000").equals("1")
+                || !control.info("stats", "sync_full").equals("1")) {
+            throw new IOException(name() + ": the replica has not kept up with the load");
+        }
+    }
+
+    /// Finishes the disk work of this server and that replica, so that it does not slow down the next server's round.
+    public void settle() throws IOException {
+        if (replica != null) {
+            awaitReplica();
+            for (ServerProcess node : List.of(this, replica)) {
+                AppendOnlyFiles.settle(node.control, node.directory);
+            }
+        }
     }
 
     /// Sends SIGKILL to the process that serves.

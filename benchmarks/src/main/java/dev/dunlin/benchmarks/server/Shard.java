@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
-/// A primary with all keys, and two more nodes. By default these are a replica and a node without slots, because lossless mode needs three keepers.
+/// A primary with all keys, and one or two more nodes. By default these are a replica and a node without slots, because lossless mode needs three keepers.
 ///
-/// The primary runs on the servers' core. The other two share the core of the load generator.
+/// The primary runs on the servers' core. The others share the core of the load generator.
 public final class Shard implements AutoCloseable {
     private static final Duration WAIT_MAX = Duration.ofMinutes(1);
     private static final Duration RETRY = Duration.ofMillis(100);
@@ -35,6 +35,15 @@ public final class Shard implements AutoCloseable {
             start(spec, each, directives);
         }
         join(1);
+    }
+
+    /// Forms a shard of two nodes, whose replica is measured together with the primary.
+    public void formWithReplica(ServerSpec spec, Pinning pinning, Map<String, String> directives)
+            throws IOException, InterruptedException {
+        start(spec, pinning, directives);
+        start(spec, Pinning.none(), directives);
+        join(1);
+        primary().measureWith(nodes.getLast());
     }
 
     /// Forms a Dunlin shard that fails over by itself: two replicas, and on each node a primary port and a Sentinel port.

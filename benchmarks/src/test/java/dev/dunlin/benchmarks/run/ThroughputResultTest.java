@@ -66,6 +66,6 @@ class ThroughputResultTest {
     }
 
     private static Sample sample(double operationsPerSecond, double othersShare) {
-        return new Sample(operationsPerSecond, 1, 1, 1, 1, 1, 0.5, othersShare);
+        return new Sample(operationsPerSecond, 1, 0, 1, 1, 1, 1, 0.5, othersShare);
     }
 }
