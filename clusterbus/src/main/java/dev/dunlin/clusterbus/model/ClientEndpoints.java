@@ -20,12 +20,12 @@ public record ClientEndpoints(
             return plain != 0 || tls != 0;
         }
 
-        /// {@return the port of this kind, or 0}
+        /// {@return the TLS or the plain port, or 0}
         public int of(boolean encrypted) {
             return encrypted ? tls : plain;
         }
 
-        /// {@return the port of this kind, or else the other one}
+        /// {@return the TLS or the plain port, or else the other one}
         public int preferring(boolean encrypted) {
             return of(encrypted) != 0 ? of(encrypted) : of(!encrypted);
         }

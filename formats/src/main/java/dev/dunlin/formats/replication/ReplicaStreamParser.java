@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.formats.replication;
 
+import dev.dunlin.formats.memory.Memory;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 
 /// Splits a primary's command stream into commands and transactions, and knows exactly which bytes have been applied.
@@ -21,8 +23,21 @@ public final class ReplicaStreamParser implements AutoCloseable {
     private static final int NUMBER_DIGITS_MAX = 18;
     private static final int NOTHING = -1;
 
+    /// How many bytes are added to a held command at least, if its end is not known.
+    private static final int STEP_BYTES_MIN = 256;
+
+    /// The most memory that is taken for an argument before it has arrived.
+    private static final int RESERVED_BYTES_MAX = 4 << 20;
+
     /// Receives the commands. All calls come from within [#feed(ByteBuf)].
     public interface Handler {
+        /// These bytes begin with a command, and will be parsed next. The handler may prefetch what the first of their commands need.
+        ///
+        /// @return how many of the bytes it has looked at
+        default int onAhead(long address, int bytes) {
+            return bytes;
+        }
+
         /// One command, alone or inside a transaction.
         void onCommand(ReplicatedCommand command);
 
@@ -41,6 +56,12 @@ public final class ReplicaStreamParser implements AutoCloseable {
     private final ReplicatedCommand command = new ReplicatedCommand();
     private ByteBuf held = Unpooled.EMPTY_BUFFER;
     private long applied;
+
+    /// The stream offset up to which the handler has looked ahead.
+    private long aheadTo;
+
+    /// Address of the first byte of the buffer that is being parsed, or 0 if it has none. Reading by address saves Netty's checks.
+    private long address;
 
     // Positions below are relative to the first byte which is not applied yet.
     /// Next byte to look at.
@@ -79,18 +100,39 @@ public final class ReplicaStreamParser implements AutoCloseable {
     ///
     /// @throws ProtocolViolation when the stream cannot be understood; the parser must not be fed again
     public void feed(ByteBuf in) throws ProtocolViolation {
-        if (!held.isReadable()) {
+        while (held.isReadable() && in.isReadable()) {
+            complete(in);
+        }
+        if (in.isReadable()) {
             parse(in);
-            hold(in);
-            return;
+            hold(in, in.readableBytes());
         }
-        hold(in);
+    }
+
+    /// Adds bytes to the held command. Those after its end are left in `in`, where they need no copy.
+    private void complete(ByteBuf in) throws ProtocolViolation {
+        long wanted = bulkBytes == NOTHING ? 0 : missingBytes();
+        int step =
+                (int)
+                        Math.min(
+                                in.readableBytes(),
+                                wanted
+                                        + Math.clamp(
+                                                held.readableBytes(),
+                                                STEP_BYTES_MIN,
+                                                4L * STEP_BYTES_MIN));
+        hold(in, step);
+        long before = applied;
         parse(held);
-        if (!held.isReadable()) {
+        if (applied != before) {
+            in.readerIndex(in.readerIndex() - held.readableBytes());
             close();
-        } else {
-            held.discardSomeReadBytes();
         }
+    }
+
+    /// {@return how many bytes of the argument that is being read have not been held yet}
+    private long missingBytes() {
+        return Math.max(0, at + (long) bulkBytes + 2 - held.readableBytes());
     }
 
     /// Releases the bytes that are held.
@@ -100,8 +142,7 @@ public final class ReplicaStreamParser implements AutoCloseable {
         held = Unpooled.EMPTY_BUFFER;
     }
 
-    private void hold(ByteBuf in) throws ProtocolViolation {
-        int bytes = in.readableBytes();
+    private void hold(ByteBuf in, int bytes) throws ProtocolViolation {
         if (bytes == 0) {
             return;
         }
@@ -109,13 +150,20 @@ public final class ReplicaStreamParser implements AutoCloseable {
             throw new ProtocolViolation("command or transaction of more than " + heldBytesMax);
         }
         if (held.capacity() == 0) {
-            held = Unpooled.directBuffer(bytes);
+            long expected = bulkBytes == NOTHING ? 0 : Math.min(missingBytes(), RESERVED_BYTES_MAX);
+            held =
+                    PooledByteBufAllocator.DEFAULT.directBuffer(
+                            (int) Math.max(bytes, expected) + 8 * STEP_BYTES_MIN);
         }
-        held.writeBytes(in);
+        held.writeBytes(in, bytes);
     }
 
     private void parse(ByteBuf in) throws ProtocolViolation {
+        address = in.hasMemoryAddress() ? in.memoryAddress() : 0;
         while (true) {
+            if (applied >= aheadTo && at == 0 && address != 0 && in.isReadable()) {
+                aheadTo = applied + handler.onAhead(address + in.readerIndex(), in.readableBytes());
+            }
             if (argumentsLeft == NOTHING && !readCommandLine(in)) {
                 return;
             }
@@ -299,7 +347,8 @@ public final class ReplicaStreamParser implements AutoCloseable {
         return command.argumentCount() == 1 && command.is(0, word);
     }
 
-    private static byte byteAt(ByteBuf in, int relative) {
-        return in.getByte(in.readerIndex() + relative);
+    private byte byteAt(ByteBuf in, int relative) {
+        int index = in.readerIndex() + relative;
+        return address == 0 ? in.getByte(index) : Memory.getByte(address + index);
     }
 }

@@ -98,7 +98,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         this.channel = socket.channel();
         this.unauthenticated = unauthenticated;
         this.activeAtMs = steadyMs;
-        this.replies = new OutgoingReplies(channel);
+        this.replies = new OutgoingReplies(socket);
         this.client =
                 new Client(
                         registry.nextId(),
@@ -121,6 +121,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
             processor.busy().receive(this, received);
         } else {
             read(received);
+            processor.sendIfMuch();
         }
     }
 
@@ -399,7 +400,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     /// @param dependence what the replies depend on; see [ReplyBarrier#dependence]
     void queue(ReplyWriter reply, boolean underLease, long dependence, TurnReplies turn) {
         if (!reply.isEmpty()) {
-            processor.countSent(reply.writtenBytes());
+            long bytes = reply.writtenBytes();
+            processor.countSent(bytes);
+            turn.queued(this, bytes);
             replies.add(reply, dependence);
             needsLease |= underLease;
         } else if (!client.closeAfterReply()) {
@@ -457,6 +460,17 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         return true;
     }
 
+    /// Sends the replies that need not wait. All else is left to [#sendQueued], which follows at the end of the turn.
+    void sendEarly() {
+        ReplyBarrier barrier = processor.barrier();
+        if (!closed
+                && !usesTls()
+                && barrier.checkLease(needsLease) == Decision.SEND
+                && replies.transmit(barrier) == Decision.ABORT) {
+            close();
+        }
+    }
+
     void protocolError(String text, ReplyWriter reply) {
         reply.error(RespError.of("ERR " + text));
         client.closeAfterReplies();
@@ -480,6 +494,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     @Override
     public void limitOutput() {
         limitOutput(0);
+    }
+
+    OutgoingReplies replies() {
+        return replies;
     }
 
     RequestParser parser() {

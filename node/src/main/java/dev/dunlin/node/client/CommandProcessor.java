@@ -16,6 +16,7 @@ import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.KeysAhead;
 import dev.dunlin.node.loop.NodeLoop;
+import dev.dunlin.node.replication.ReplicationLog;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RequestParser;
 import dev.dunlin.node.resp.Requests;
@@ -58,6 +59,8 @@ public final class CommandProcessor {
     private final ReplyBarrier barrier;
     private final ClientMemory clientMemory;
     private final BusyClients busy;
+    private final LongGets longGets;
+    private final @Nullable Command get;
     private final long requestBytesMax = BufferShares.ofProcess().requestBytes();
 
     /// With more replies than this, the rest of a pipeline waits, so that none of its writes loses its reply for lack of memory.
@@ -85,6 +88,9 @@ public final class CommandProcessor {
 
     /// The connection whose commands ran last, or are running.
     private @Nullable ClientConnection running;
+
+    /// The number of the request in the batch that ran last, or is running.
+    private int runningRequest;
 
     /// Position of the log before the commands of the current client.
     private long batchMark;
@@ -128,6 +134,10 @@ public final class CommandProcessor {
         this.barrier = barrier;
         this.clientMemory = clientMemory;
         this.busy = busy;
+        ReplicationLog log = ctx.services().replication().log();
+        this.longGets = new LongGets(loop, barrier, () -> log.publishedOffset() == log.offset());
+        this.get = table.find("get");
+        reply.shortcut(this::sendLongGet);
     }
 
     /// Runs all complete requests between two addresses, and queues their replies.
@@ -195,9 +205,17 @@ public final class CommandProcessor {
                 endBatch();
                 for (int i = 0; i < clients; i++) {
                     // What did not fit into the batch, is incomplete, or is not a valid request.
+                    sendIfMuch();
                     processRemaining(sources[i]);
                 }
             }
+        }
+    }
+
+    /// Sends long replies before the end of the turn, if they have piled up.
+    void sendIfMuch() {
+        if (!replying && !busy.isActive()) {
+            turn.sendIfMuch();
         }
     }
 
@@ -218,7 +236,10 @@ public final class CommandProcessor {
         int first = 0;
         for (int i = 0; i < clients; i++) {
             ClientConnection connection = sources[i];
-            if (!connection.isInBatch()) {
+            // After long replies, each further client gets a batch of its own, with a chance to
+            // send before it.
+            if (!connection.isInBatch() || turn.hasMuch()) {
+                connection.parser().forget();
                 first = lastRequest[i];
                 continue;
             }
@@ -370,6 +391,7 @@ public final class CommandProcessor {
         boolean limited = settings.outputBuffer().hardBytes() > 0;
         for (int i = first; i < end; i++) {
             requests.bindTo(args, i);
+            runningRequest = i;
             if (slots[i] >= 0) {
                 args.know(requireNonNull(rows[i]).firstKey(), hashes[i], slots[i]);
             }
@@ -427,6 +449,23 @@ public final class CommandProcessor {
             client.commandEnded();
         }
         return true;
+    }
+
+    /// Other commands may still take back their reply, or be part of a transaction.
+    @SuppressWarnings("ReferenceEquality") // The table has one object for each command.
+    private long sendLongGet(long header, int headerBytes, long value, int valueBytes) {
+        ClientConnection connection = running;
+        if (!replying
+                || connection == null
+                || rows[runningRequest] != get
+                || settings.outputBuffer().hardBytes() > 0
+                || !longGets.maySend(
+                        connection, underLease, barrier.dependence(batchMark, showsData))) {
+            return 0;
+        }
+        long sent = longGets.send(connection, header, headerBytes, value, valueBytes);
+        countSent(sent);
+        return sent;
     }
 
     /// Queues a reply that is not part of a batch of this client.

@@ -23,6 +23,7 @@ final class OutgoingReplies {
     private static final long QUEUED_BYTES_MAX = 1 << 20;
 
     private final Channel channel;
+    private final DirectSend direct;
 
     /// Not yet given to the socket.
     private final List<ByteBuf> queued = new ArrayList<>();
@@ -35,8 +36,9 @@ final class OutgoingReplies {
 
     private final OutputWatch watch = new OutputWatch();
 
-    OutgoingReplies(Channel channel) {
-        this.channel = channel;
+    OutgoingReplies(ClientSocket socket) {
+        this.channel = socket.channel();
+        this.direct = new DirectSend(socket);
     }
 
     /// Takes the replies that `reply` holds.
@@ -63,10 +65,14 @@ final class OutgoingReplies {
             if (decision != Decision.SEND) {
                 break;
             }
-            ByteBuf reply = compact(queued.get(safe));
+            ByteBuf reply = queued.get(safe++);
             writtenBytes += reply.readableBytes();
-            channel.write(reply);
-            safe++;
+            if (count == 1 && direct.trySend(reply)) {
+                queued.clear();
+                reply.release();
+                return decision;
+            }
+            channel.write(compact(reply));
         }
         // Clear the queue before flushing: if the flush closes the channel, whatever is still
         // queued is released there.
@@ -97,6 +103,18 @@ final class OutgoingReplies {
         } catch (OutOfMemoryError full) {
             return reply;
         }
+    }
+
+    /// {@return whether [#sendAhead] is possible: no earlier reply is waiting}
+    boolean maySendAhead() {
+        return queued.isEmpty() && direct.isPossible();
+    }
+
+    /// Sends the beginning of the next reply, which the barrier has let pass; see [DirectSend#trySend(long, int)].
+    long sendAhead(long pieces, int count) {
+        long sent = direct.trySend(pieces, count);
+        writtenBytes += sent;
+        return sent;
     }
 
     /// Releases what is queued; the client will not get it.

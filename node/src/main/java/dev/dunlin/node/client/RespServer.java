@@ -38,8 +38,14 @@ import org.slf4j.LoggerFactory;
 public final class RespServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RespServer.class);
 
-    /// Most bytes that one read takes. A batch of pipelined commands fits, and one connection cannot starve the others.
+    /// What a read takes at first. A batch of pipelined commands fits.
     private static final int READ_BYTES = 16 * 1024;
+
+    /// With larger reads, most long values arrive whole and need no copy. With io_uring an idle connection keeps its buffer.
+    private static final int READ_BYTES_MAX = 64 * 1024;
+
+    /// Reads of one connection in one turn, so that it cannot starve the others.
+    private static final int READS_MAX = 4;
 
     private static final long CLOSE_MS_MAX = 1000;
 
@@ -160,7 +166,10 @@ public final class RespServer implements AutoCloseable {
                 // after its requests; they are still answered.
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                .childOption(ChannelOption.RECVBUF_ALLOCATOR, new ReceiveBuffers(READ_BYTES))
+                .childOption(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new ReceiveBuffers(READ_BYTES, READ_BYTES_MAX)
+                                .maxMessagesPerRead(READS_MAX))
                 .childOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
                         new WriteBufferWaterMark(1 << 20, 4 << 20))

@@ -19,6 +19,11 @@ import java.util.List;
 ///
 /// Thread: owned by the node's loop.
 public final class TurnReplies {
+    /// So many bytes of long replies are sent without waiting for the end of the turn, while they are still in the CPU cache.
+    private static final long EARLY_BYTES = 256 << 10;
+
+    private static final long LONG_REPLIES_BYTES = 8 << 10;
+
     private final NodeLoop loop;
     private final ReplyBarrier barrier;
     private final Runnable beforeSending;
@@ -28,6 +33,11 @@ public final class TurnReplies {
     private final Runnable endTurn;
     private boolean scheduled;
     private boolean isSending;
+
+    /// The connections that have queued long replies since replies were last sent, and the bytes of those.
+    private final List<ClientConnection> withLongReplies = new ArrayList<>();
+
+    private long longBytes;
 
     /// @param beforeSending hands the log to its readers
     /// @param afterSending limits the memory of replies that could not be sent
@@ -54,15 +64,53 @@ public final class TurnReplies {
         commandsRan();
     }
 
+    /// Notes that a connection has queued so many more bytes.
+    void queued(ClientConnection connection, long bytes) {
+        if (bytes >= LONG_REPLIES_BYTES) {
+            withLongReplies.add(connection);
+            longBytes += bytes;
+        }
+    }
+
+    /// {@return whether [#sendIfMuch] would send}
+    boolean hasMuch() {
+        return longBytes >= EARLY_BYTES && !isSending;
+    }
+
+    /// Sends the long replies if they have piled up. No batch may be running.
+    void sendIfMuch() {
+        if (hasMuch()) {
+            isSending = true;
+            try {
+                prepare();
+                for (int i = 0; i < withLongReplies.size(); i++) {
+                    withLongReplies.get(i).sendEarly();
+                }
+            } finally {
+                forgetLongReplies();
+                isSending = false;
+            }
+        }
+    }
+
+    private void forgetLongReplies() {
+        withLongReplies.clear();
+        longBytes = 0;
+    }
+
     private void endTurn() {
         scheduled = false;
+        prepare();
+        send();
+        afterSending.run();
+    }
+
+    private void prepare() {
         beforeSending.run();
         if (barrier.usesLease()) {
             // The loop may have been frozen since the commands ran; this call notices it.
             loop.turn();
         }
-        send();
-        afterSending.run();
     }
 
     /// Tries again to send replies that could not be sent before.
@@ -81,6 +129,7 @@ public final class TurnReplies {
     }
 
     private void send() {
+        forgetLongReplies();
         isSending = true;
         List<ClientConnection> all = waiting;
         waiting = sending;

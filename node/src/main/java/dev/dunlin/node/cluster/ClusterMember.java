@@ -330,12 +330,17 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
 
     /// {@return whether this node may serve at this instant} A primary may do so only while it has a lease; see [WriteLeaseView].
     public boolean mayServe() {
+        return mayServeAt(bus.clock().nowMs());
+    }
+
+    /// Same as [#mayServe], for a time that the caller has read from the loop's clock.
+    public boolean mayServeAt(long steadyMs) {
         ClusterView now = view();
         if (!routing.isPrimary()) {
             return true;
         }
         WriteLeaseView lease = now.lease();
-        return lease.validAt(bus.clock().nowMs())
+        return lease.validAt(steadyMs)
                 && (frozenUntilMs == 0 || lease.confirmedSinceMs() > frozenUntilMs);
     }
 

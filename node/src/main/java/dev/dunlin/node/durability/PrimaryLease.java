@@ -12,6 +12,9 @@ public interface PrimaryLease {
     /// {@return whether the node may serve clients now}
     boolean mayServe();
 
+    /// {@return the same for the start of this turn, without reading the clock} That is enough to run a command, because its reply is checked again.
+    boolean mayServeInTurn();
+
     boolean isPrimary();
 
     /// {@return whether an expired lease may still be renewed: the node still considers itself a primary, and the cluster is up}

@@ -66,7 +66,7 @@ public final class ReplyBarrier {
     /// {@return whether the node is a cluster's primary with a valid lease} Replies about keys that it makes now need the lease again
     /// when they are sent.
     public boolean holdsLease() {
-        return lease.isRequired() && isLeaseValid();
+        return lease.isRequired() && lease.isPrimary() && lease.mayServeInTurn();
     }
 
     /// {@return the decision for the replies of a connection}

@@ -10,12 +10,19 @@ import io.netty.util.UncheckedBooleanSupplier;
 /// Buffers for what a socket has received, also when direct memory has run out. With io_uring, an allocation that fails here would end the
 /// node.
 public final class ReceiveBuffers extends AdaptiveRecvByteBufAllocator {
-    /// For buffers that grow and shrink with the traffic.
-    public ReceiveBuffers() {}
+    private static final int REUSED_MAX = 64;
 
-    /// For buffers of one size.
-    public ReceiveBuffers(int bytes) {
-        super(bytes, bytes, bytes);
+    private final ReusedBuffers reused;
+
+    /// For buffers that grow and shrink with the traffic, and that any thread may release.
+    public ReceiveBuffers() {
+        reused = new ReusedBuffers(0, 0);
+    }
+
+    /// For buffers that only the loop releases. A connection gets larger ones while its reads fill them.
+    public ReceiveBuffers(int usualBytes, int bytesMax) {
+        super(usualBytes, usualBytes, bytesMax);
+        reused = new ReusedBuffers(usualBytes, REUSED_MAX);
     }
 
     @Override
@@ -23,7 +30,7 @@ public final class ReceiveBuffers extends AdaptiveRecvByteBufAllocator {
         return new WithFallback((ExtendedHandle) super.newHandle());
     }
 
-    private static final class WithFallback extends DelegatingHandle implements ExtendedHandle {
+    private final class WithFallback extends DelegatingHandle implements ExtendedHandle {
         private final ExtendedHandle usual;
 
         WithFallback(ExtendedHandle usual) {
@@ -39,7 +46,7 @@ public final class ReceiveBuffers extends AdaptiveRecvByteBufAllocator {
         @Override
         public ByteBuf allocate(ByteBufAllocator allocator) {
             try {
-                return usual.allocate(allocator);
+                return reused.take(guess(), allocator);
             } catch (OutOfMemoryError full) {
                 return MappedBuffer.allocate(guess());
             }

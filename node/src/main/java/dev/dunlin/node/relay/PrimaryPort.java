@@ -99,7 +99,9 @@ public final class PrimaryPort {
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                         .option(ChannelOption.MESSAGE_SIZE_ESTIMATOR, Relay.BY_CAPACITY)
-                        .option(ChannelOption.RECVBUF_ALLOCATOR, new ReceiveBuffers(READ_BYTES));
+                        .option(
+                                ChannelOption.RECVBUF_ALLOCATOR,
+                                new ReceiveBuffers(READ_BYTES, READ_BYTES));
     }
 
     /// Takes a new connection.
@@ -250,7 +252,10 @@ public final class PrimaryPort {
         NodeView primary = view.node(Objects.requireNonNull(route.primary()));
         int port = primary == null ? 0 : primary.endpoints().primary().of(connection.encrypted);
         if (primary == null || port == 0) {
-            failures.about(connection.peer, "the primary announces no primary port of this kind");
+            failures.about(
+                    connection.peer,
+                    "the primary announces no primary port "
+                            + (connection.encrypted ? "with TLS" : "without TLS"));
             return;
         }
         var dialer =

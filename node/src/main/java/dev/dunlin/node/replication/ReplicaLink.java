@@ -658,6 +658,11 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
     }
 
     @Override
+    public int onAhead(long address, int bytes) {
+        return closed ? bytes : host.lookAhead(db, address, bytes);
+    }
+
+    @Override
     public void onCommand(ReplicatedCommand command) {
         if (closed) {
             return;

@@ -63,6 +63,13 @@ public interface ReplicationHost {
     /// @return why the command has failed, or null
     @Nullable String apply(int db, ReplicatedCommand command);
 
+    /// May prefetch what the first commands in these bytes of the stream need.
+    ///
+    /// @return how many of the bytes it has looked at
+    default int lookAhead(int db, long address, int bytes) {
+        return bytes;
+    }
+
     /// {@return how many databases the node has}
     int databases();
 

@@ -60,7 +60,14 @@ public final class ReplicationLog implements AutoCloseable {
     private static final int HEADER_BYTES_MAX = 16;
 
     private static final int CRLF = '\r' | '\n' << 8;
-    private static final int SPARE_CHUNKS_MAX = 4;
+
+    /// Chunks that are kept for reuse, because a new one costs a page fault for every 4 KiB. Those that are not needed are freed within seconds.
+    private static final int SPARE_CHUNKS_MAX = 256;
+
+    private static final int SPARE_CHUNKS_MIN = 4;
+
+    /// Each tick frees one in so many of the spare chunks that were not needed since the last.
+    private static final int FREED_SPARE_PART = 8;
 
     /// Waiting writes resume only when the log keeps this much less than its limit. Otherwise each of them would soon make
     /// the next one wait again.
@@ -69,7 +76,13 @@ public final class ReplicationLog implements AutoCloseable {
     private final int chunkBytes;
     private final IntFunction<ByteBuf> memory;
     private final byte[] header = new byte[HEADER_BYTES_MAX];
-    private final ArrayDeque<LogChunk> spare = new ArrayDeque<>(SPARE_CHUNKS_MAX);
+
+    /// Those that are still being sent or written are at the end.
+    private final ArrayDeque<LogChunk> spare = new ArrayDeque<>();
+
+    /// The fewest spare chunks since the last tick.
+    private int idleSpares;
+
     private LogReader[] readers = {};
 
     private @Nullable LogChunk head;
@@ -533,8 +546,14 @@ public final class ReplicationLog implements AutoCloseable {
         active = false;
     }
 
-    /// Applies the readers' limits over time; called at each tick.
+    /// Applies the readers' limits over time, and frees spare chunks; called at each tick.
     public void enforceLimits(long steadyMs) {
+        for (int i = Math.ceilDiv(idleSpares - SPARE_CHUNKS_MIN, FREED_SPARE_PART);
+                i > 0 && !spare.isEmpty();
+                i--) {
+            spare.removeLast().bytes.release();
+        }
+        idleSpares = spare.size();
         for (LogReader reader : readers) {
             if (!reader.overrun() && reader.overLimit(offset(), keptBytesWanted(), steadyMs)) {
                 overrun(reader);
@@ -621,10 +640,11 @@ public final class ReplicationLog implements AutoCloseable {
     }
 
     private void addChunk(long base) {
-        LogChunk chunk = spare.poll();
-        if (chunk == null) {
-            chunk = allocateChunk();
-        }
+        LogChunk chunk =
+                !spare.isEmpty() && spare.getFirst().reusable()
+                        ? spare.removeFirst()
+                        : allocateChunk();
+        idleSpares = Math.min(idleSpares, spare.size());
         chunk.base = base;
         if (tail == null) {
             head = chunk;
@@ -649,10 +669,12 @@ public final class ReplicationLog implements AutoCloseable {
     private void discard(LogChunk chunk) {
         chunk.next = null;
         chunk.pins = 0;
-        if (spare.size() < SPARE_CHUNKS_MAX && chunk.reusable()) {
-            spare.add(chunk);
-        } else {
+        if (spare.size() == SPARE_CHUNKS_MAX) {
             chunk.bytes.release();
+        } else if (chunk.reusable()) {
+            spare.addFirst(chunk);
+        } else {
+            spare.addLast(chunk);
         }
     }
 

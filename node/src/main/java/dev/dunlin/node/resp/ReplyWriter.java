@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.formats.memory.MappedBuffer;
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.node.loop.ReusedBuffers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ public final class ReplyWriter {
     /// Enough for the replies to most batches. It is small because a turn of the loop holds a buffer for each of its clients.
     private static final int FIRST_BUFFER_BYTES = 2 * 1024;
 
+    private static final int REUSED_BUFFERS_MAX = 256;
     private static final int BUFFER_BYTES = 16 * 1024;
 
     /// Each buffer costs Java heap, so those of a long reply grow to this size.
@@ -29,6 +31,9 @@ public final class ReplyWriter {
 
     /// How many bytes the replies to a client may take before [Room] is asked.
     private static final int SMALL_BYTES_MAX = 64 * 1024;
+
+    /// Copying a shorter value costs less than a system call of its own.
+    private static final int SHORTCUT_BYTES_MIN = 16 * 1024;
 
     /// Room for a type byte, a 64-bit number and a line end.
     private static final int NUMBER_BYTES_MAX = 24;
@@ -52,6 +57,15 @@ public final class ReplyWriter {
         void require(long bytes, long ownBytes);
     }
 
+    /// May send a reply that consists of one long value straight from where the value is stored.
+    @FunctionalInterface
+    public interface Shortcut {
+        /// Sends the beginning of: the header, the value, a line end. The line end is the last two bytes of the header.
+        ///
+        /// @return how many bytes were sent
+        long send(long header, int headerBytes, long value, int valueBytes);
+    }
+
     /// A reply has to wait until other clients have read theirs. The caller must drop the part that was written, and run the
     /// command again later.
     ///
@@ -70,7 +84,9 @@ public final class ReplyWriter {
     }
 
     private final ByteBufAllocator allocator;
+    private final ReusedBuffers firstBuffers;
     private final Room room;
+    private Shortcut shortcut = (_, _, _, _) -> 0;
 
     /// Not a `List`: each command asks for its size several times, and the JIT does not always find the class behind an interface.
     private final ArrayList<ByteBuf> finished = new ArrayList<>();
@@ -110,6 +126,12 @@ public final class ReplyWriter {
     public ReplyWriter(ByteBufAllocator allocator, Room room) {
         this.allocator = allocator;
         this.room = room;
+        this.firstBuffers = new ReusedBuffers(FIRST_BUFFER_BYTES, REUSED_BUFFERS_MAX);
+    }
+
+    /// Sets what is offered a long value that is the first reply since `begin`.
+    public void shortcut(Shortcut wanted) {
+        shortcut = wanted;
     }
 
     /// Sets whether the following replies may be interrupted by [NoRoom]. Only a command that changes nothing can be run again.
@@ -307,8 +329,38 @@ public final class ReplyWriter {
 
     /// A bulk string that lies in native memory.
     public void bulk(long address, int bytes) {
+        // Header and value share one buffer, which is cheaper to send than two.
+        ensure(bytes + NUMBER_BYTES_MAX + 2L);
+        boolean first =
+                bytes >= SHORTCUT_BYTES_MIN && at == start && finished.isEmpty() && !dropping;
         header('$', bytes);
-        body(address, bytes);
+        long sent = first ? shortcut.send(start, (int) (at - start), address, bytes) : 0;
+        if (sent > 0) {
+            keepUnsent(sent, address, bytes);
+            return;
+        }
+        Memory.copy(address, at, bytes);
+        at += bytes;
+        crlf();
+    }
+
+    /// Leaves in the buffer what the [Shortcut] has not sent.
+    private void keepUnsent(long sent, long address, int bytes) {
+        long headerBytes = at - start;
+        long headerLeft = Math.max(0, headerBytes - sent);
+        long valueSent = Math.clamp(sent - headerBytes, 0, bytes);
+        long left = headerBytes + bytes + 2 - sent;
+        Memory.copy(at - headerLeft, start, headerLeft);
+        at = start + headerLeft;
+        Memory.copy(address + valueSent, at, bytes - valueSent);
+        at += bytes - valueSent;
+        if (left == 0) {
+            rewind(0);
+        } else if (left == 1) {
+            put('\n');
+        } else {
+            crlf();
+        }
     }
 
     public void bulk(byte[] value) {
@@ -496,13 +548,6 @@ public final class ReplyWriter {
         }
     }
 
-    private void body(long address, int bytes) {
-        ensure(bytes + 2L);
-        Memory.copy(address, at, bytes);
-        at += bytes;
-        crlf();
-    }
-
     private void put(char c) {
         Memory.putByte(at++, (byte) c);
     }
@@ -555,10 +600,12 @@ public final class ReplyWriter {
 
     private ByteBuf allocate(int bytes) {
         if (droppedFromBytes == 0) {
-            return allocator.directBuffer(bytes);
+            return firstBuffers.take(bytes, allocator);
         }
         try {
-            return takenBytes + bytes < droppedFromBytes ? allocator.directBuffer(bytes) : drop();
+            return takenBytes + bytes < droppedFromBytes
+                    ? firstBuffers.take(bytes, allocator)
+                    : drop();
         } catch (OutOfMemoryError full) {
             return drop();
         }

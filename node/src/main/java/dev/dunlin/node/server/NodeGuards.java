@@ -15,6 +15,7 @@ import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.link.PortKind;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.durability.PrimaryLease;
+import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.lossless.StopLimit;
 import dev.dunlin.node.resp.RespError;
 import java.util.Set;
@@ -44,6 +45,7 @@ final class NodeGuards implements Guards, PrimaryLease {
 
     private final HotSettings settings;
     private final NodeState state;
+    private final NodeLoop loop;
     private final KeyRouting routing = new KeyRouting();
     private final StopLimit stopLimit = new StopLimit();
     private @Nullable ClusterMember member;
@@ -59,7 +61,8 @@ final class NodeGuards implements Guards, PrimaryLease {
     /// When a client was last redirected to the owner of a slot.
     private long redirectedMs;
 
-    NodeGuards(HotSettings settings, NodeState state) {
+    NodeGuards(HotSettings settings, NodeState state, NodeLoop loop) {
+        this.loop = loop;
         this.settings = settings;
         this.state = state;
     }
@@ -125,9 +128,15 @@ final class NodeGuards implements Guards, PrimaryLease {
     }
 
     @Override
+    public boolean mayServeInTurn() {
+        ClusterMember joined = member;
+        return joined == null || joined.mayServeAt(loop.steadyMs());
+    }
+
+    @Override
     public boolean isPrimary() {
         ClusterMember joined = member;
-        return joined == null || joined.view().isPrimary();
+        return joined == null || joined.isPrimary();
     }
 
     @Override
@@ -191,7 +200,7 @@ final class NodeGuards implements Guards, PrimaryLease {
             return true;
         }
         if (joined == null
-                || joined.mayServe()
+                || joined.mayServeAt(steadyMs)
                 || !command.concernsKeys()
                 || !joined.view().health().ok()) {
             return false;

@@ -190,7 +190,7 @@ final class NodeParts {
         new SecretFiles(loop, settings, background).start(context.access().sources());
         storedConfiguration.start(context.access().sources());
         network = new Network(loop, transport, settings, this::isUnprotected, background);
-        guards = new NodeGuards(hotSettings, policy);
+        guards = new NodeGuards(hotSettings, policy, loop);
         log = new ReplicationLog(ReplicationLog.CHUNK_BYTES, replicationConfig().backlogBytes());
         writeLog = new LogWriter(log);
         runner = new CommandRunner(commands, context, guards, writeLog);

@@ -81,6 +81,7 @@ final class ReplicatedDataSet implements ReplicationHost {
     private final Listener listener;
     private final Values values;
     private final Args args;
+    private final StreamAhead ahead;
     private final PropagationErrors errors;
     private Client primary = new Client(0, ClientLink.NONE, 0, true);
     private final ReplyWriter unread = new ReplyWriter(PooledByteBufAllocator.DEFAULT);
@@ -112,6 +113,7 @@ final class ReplicatedDataSet implements ReplicationHost {
         this.background = background;
         this.listener = listener;
         this.args = new Args(keyspace.index(), settings.get(Directives.CLUSTER_ENABLED));
+        this.ahead = new StreamAhead(keyspace, args);
         this.errors =
                 new PropagationErrors(
                         PropagationErrors.Source.PRIMARY,
@@ -234,6 +236,11 @@ final class ReplicatedDataSet implements ReplicationHost {
         Command failed = primary.lastCommand();
         errors.report(failure, failed, loop.steadyMs());
         return failed == null ? failure.toString() : failed.name() + ": " + failure;
+    }
+
+    @Override
+    public int lookAhead(int db, long address, int bytes) {
+        return db < keyspace.databases() ? ahead.load(db, address, bytes) : bytes;
     }
 
     @Override

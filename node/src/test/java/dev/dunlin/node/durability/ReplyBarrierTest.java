@@ -24,6 +24,11 @@ class ReplyBarrierTest {
         long committedWithCopies = 100;
 
         @Override
+        public boolean mayServeInTurn() {
+            return leaseValid;
+        }
+
+        @Override
         public boolean isCommitting() {
             return committing;
         }

@@ -213,6 +213,23 @@ class ReplicationLogTest {
     }
 
     @Test
+    void givenChunksThatAReaderHasKept_whenTicksPassWithoutWrites_thenTheyAreFreed() {
+        LogReader reader = reader();
+        for (int i = 0; i < 1_000; i++) {
+            propagate(0, "SET", "key:" + i, "value");
+        }
+        log.publish();
+        drain(reader, 1_000);
+        assertThat(log.memoryBytes()).isGreaterThan(100 * 256);
+
+        for (int tick = 0; tick < 40; tick++) {
+            log.enforceLimits(tick * 100);
+        }
+
+        assertThat(log.memoryBytes()).isLessThanOrEqualTo(5 * 256);
+    }
+
+    @Test
     void givenABacklog_whenMoreThanItsSizeIsWritten_thenTheNewestBytesStayAndMemoryIsBounded() {
         log.enableBacklog();
         for (int i = 0; i < 1_000; i++) {
@@ -334,6 +351,7 @@ class ReplicationLogTest {
         }
 
         assertThat(slice.toString(ISO_8859_1)).isEqualTo(before).contains("first");
+        log.close();
         assertThat(slice.release()).isTrue();
     }
 

@@ -154,12 +154,13 @@ class OneShardPortsTest {
             }
             assertThat(ask(nodes.getFirst(), "GET", "a")).isEqualTo("$" + port);
         }
-        var forged = new Authority(dir.resolve("forged/ca")).issue("stranger");
-        var stranger = new Authority.Issued(forged.certificate(), forged.key(), certificate.ca());
+        var forged = new Authority(dir.resolve("forged/ca")).issue("otherClient");
+        var otherClient =
+                new Authority.Issued(forged.certificate(), forged.key(), certificate.ca());
         try (var client =
                 new RawConnection(
                         tlsPrimaryPorts.get(1),
-                        stranger.files().load().context().getSocketFactory())) {
+                        otherClient.files().load().context().getSocketFactory())) {
             assertThatThrownBy(() -> client.call("GET", "a"))
                     .isInstanceOf(UncheckedIOException.class);
         }

@@ -38,10 +38,13 @@ final class AofWriter implements AutoCloseable {
 
     private static final long FOREVER_MS = 1L << 40;
 
-    /// If a direct write takes longer than this, the disk is busy, and the loop makes no more of them for [#AVOID_NS].
+    /// If a direct write takes longer than this, the disk may be busy, and the loop makes no more of them for a while.
     private static final long SLOW_WRITE_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    private static final long AVOID_NS = TimeUnit.SECONDS.toNanos(1);
+    /// That while is so many times as long as the write, up to [#AVOID_NS_MAX]. Often the write was only interrupted by another thread.
+    private static final long AVOID_FACTOR = 20;
+
+    private static final long AVOID_NS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     /// Largest batch that the loop writes directly.
     private static final long WRITE_NOW_BYTES_MAX = 256 << 10;
@@ -164,8 +167,9 @@ final class AofWriter implements AutoCloseable {
             appender.add(batch);
             schedule.came(startNs);
             write();
-            if (System.nanoTime() - startNs > SLOW_WRITE_NS) {
-                avoidUntilNs = startNs + AVOID_NS;
+            long tookNs = System.nanoTime() - startNs;
+            if (tookNs > SLOW_WRITE_NS) {
+                avoidUntilNs = startNs + tookNs + Math.min(AVOID_NS_MAX, AVOID_FACTOR * tookNs);
             }
             wake = failure != null || !before;
             progress = observe(false);

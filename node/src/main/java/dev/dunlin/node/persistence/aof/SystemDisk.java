@@ -94,6 +94,9 @@ public final class SystemDisk implements Disk {
 
         @Override
         public long write(long position, ByteBuffer[] buffers) throws IOException {
+            if (buffers.length == 1) {
+                return channel.write(buffers[0], position);
+            }
             if (channel.position() != position) {
                 channel.position(position);
             }
