@@ -4,7 +4,6 @@ package dev.dunlin.node.client;
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.durability.ReplyBarrier.Decision;
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
@@ -50,7 +49,7 @@ final class LongGets {
                 && barrier.checkWrites(dependence) == Decision.SEND;
     }
 
-    /// See [ReplyWriter.Shortcut#send].
+    /// Sends a header, a value and a line end, and returns how many bytes the socket took.
     long send(
             ClientConnection connection, long header, int headerBytes, long value, int valueBytes) {
         piece(0, header, headerBytes);

@@ -135,13 +135,14 @@ public final class CommandTiming {
             ReplyWriter reply,
             long mark,
             long unixMs) {
+        long sent = reply.takeSentBytes();
         if (!inBatch) {
             return;
         }
         // When the reply has filled a buffer, the difference is much larger than its size.
-        long bytes = reply.mark() - mark + args.span();
+        long bytes = sent + reply.mark() - mark + args.span();
         if (logs.mayBeLarge(bytes, args.count())) {
-            logs.addLarge(client, command, args, reply.bytesSince(mark), unixMs);
+            logs.addLarge(client, command, args, sent + reply.bytesSince(mark), unixMs);
         }
         if (!sharesClock(command, alone)) {
             markNs = clockNs.getAsLong();
@@ -155,13 +156,13 @@ public final class CommandTiming {
                 readSettings();
             }
             note(client, command, args, spentNs, unixMs);
-            load.add(client, command, args, spentNs, reply.bytesSince(mark));
+            load.add(client, command, args, spentNs, sent + reply.bytesSince(mark));
             // The command may have been one that turns counting on or off.
             load.refresh();
             return;
         }
         if (load.countsSlots()) {
-            load.addToGroup(command, args, reply.bytesSince(mark));
+            load.addToGroup(command, args, sent + reply.bytesSince(mark));
         }
         group[grouped++] = command;
         if (bytes > heaviestBytes) {

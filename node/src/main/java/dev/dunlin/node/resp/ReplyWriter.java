@@ -87,6 +87,7 @@ public final class ReplyWriter {
     private final ReusedBuffers firstBuffers;
     private final Room room;
     private Shortcut shortcut = (_, _, _, _) -> 0;
+    private long sentBytes;
 
     /// Not a `List`: each command asks for its size several times, and the JIT does not always find the class behind an interface.
     private final ArrayList<ByteBuf> finished = new ArrayList<>();
@@ -198,6 +199,13 @@ public final class ReplyWriter {
     /// {@return bytes of memory that the replies since `begin` take}
     public long takenBytes() {
         return takenBytes;
+    }
+
+    /// {@return bytes that the [Shortcut] has sent since the last call} They are missing from [#bytesSince].
+    public long takeSentBytes() {
+        long sent = sentBytes;
+        sentBytes = 0;
+        return sent;
     }
 
     /// {@return bytes written since `mark`}
@@ -336,6 +344,7 @@ public final class ReplyWriter {
         header('$', bytes);
         long sent = first ? shortcut.send(start, (int) (at - start), address, bytes) : 0;
         if (sent > 0) {
+            sentBytes = sent;
             keepUnsent(sent, address, bytes);
             return;
         }

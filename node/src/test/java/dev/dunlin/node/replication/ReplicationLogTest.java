@@ -223,7 +223,7 @@ class ReplicationLogTest {
         assertThat(log.memoryBytes()).isGreaterThan(100 * 256);
 
         for (int tick = 0; tick < 40; tick++) {
-            log.enforceLimits(tick * 100);
+            log.enforceLimits(tick * 100L);
         }
 
         assertThat(log.memoryBytes()).isLessThanOrEqualTo(5 * 256);

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Long replies leave before the end of the turn, and under epoll straight from the keyspace.
 @ParameterizedClass
 @ValueSource(strings = {"io_uring", "epoll", "nio"})
+@SuppressWarnings("NullAway") // It does not know how JUnit fills a parameterized class.
 class LongRepliesTest {
     @Parameter private String transport;
     @TempDir private Path dir;
@@ -90,6 +91,19 @@ class LongRepliesTest {
         client.call("MULTI");
         client.call("GET", "k");
         assertThat(client.call("EXEC")).isEqualTo("[$" + value + "]");
+    }
+
+    @Test
+    void givenALongValue_whenItIsRead_thenTheCommandLogHasTheWholeReplyOnce() {
+        store("k", 50_000);
+        client.call("CONFIG", "SET", "commandlog-reply-larger-than", "20000");
+
+        client.send("GET k\r\nPING\r\n").reply();
+        client.reply();
+
+        assertThat(client.call("COMMANDLOG", "LEN", "large-reply")).isEqualTo(":1");
+        assertThat(client.call("COMMANDLOG", "GET", "1", "large-reply"))
+                .contains(":50010 [$GET $k]");
     }
 
     @Test
