@@ -249,7 +249,7 @@ final class BusLoop {
             case Effect.Send(LinkId id, BusMessage message) -> {
                 BusLink link = links.find(id);
                 if (link != null) {
-                    link.send(frames.frame(message));
+                    link.send(message, frames::frame);
                 }
             }
             case Effect.PublishView(ClusterView newView) -> {

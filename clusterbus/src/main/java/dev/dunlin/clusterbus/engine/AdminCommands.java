@@ -104,7 +104,7 @@ final class AdminCommands {
         core.table.migrating.clear();
         core.table.importing.clear();
         roles.becomePrimary();
-        myself.shardId = ShardId.random(core.random);
+        myself.shardId(ShardId.random(core.random));
         myself.touch();
         core.outbox.host(new Effect.PromoteSelf(core.newStamp()));
         core.outbox.host(new Effect.EmptyDatabase());
@@ -134,8 +134,9 @@ final class AdminCommands {
         }
         myself.clear(NodeFlags.MIGRATE_TO);
         blacklist.clear();
-        boolean hadRecord = core.records.of(myself.shardId).record() != null;
-        myself.shardId = command.hard() || hadRecord ? ShardId.random(core.random) : myself.shardId;
+        boolean hadRecord = core.records.of(myself.shardId()).record() != null;
+        myself.shardId(
+                command.hard() || hadRecord ? ShardId.random(core.random) : myself.shardId());
         if (command.hard()) {
             core.records.clear();
             core.table.resetEpochs(core.randomId());

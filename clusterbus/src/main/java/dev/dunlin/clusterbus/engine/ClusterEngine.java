@@ -147,6 +147,7 @@ public final class ClusterEngine {
     /// Processes one event. {@return the effects to carry out, in order}
     public List<Effect> step(Event event) {
         core.nowMs = Math.max(core.nowMs, event.nowMs());
+        core.ticking = event instanceof Event.Tick;
         noticeFreeze();
         lease.observeTime();
         manualFailover.checkDeadline();

@@ -39,10 +39,11 @@ final class ClusterState {
         return health;
     }
 
-    /// Recomputes the state if something changed, and in every step while it is `fail` or clients
+    /// Recomputes the state if something changed, and in every full step while it is `fail` or clients
     /// wait for the lease.
     void evaluateIfNeeded(boolean leaseAwaited) {
-        if (core.stateStale || !health.ok() || leaseAwaited || anyRecovers) {
+        if (core.stateStale
+                || (core.isFullStep() && (!health.ok() || leaseAwaited || anyRecovers))) {
             core.stateStale = false;
             evaluate(leaseAwaited);
         }

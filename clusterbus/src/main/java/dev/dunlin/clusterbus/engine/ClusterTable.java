@@ -41,6 +41,7 @@ final class ClusterTable {
     private Node myself;
     private long currentEpoch;
     private long lastVoteEpoch;
+    private long revision;
 
     ClusterTable(Node myself) {
         this.myself = myself;
@@ -49,6 +50,11 @@ final class ClusterTable {
 
     Node myself() {
         return myself;
+    }
+
+    /// {@return a number that changes with the members, and with their roles, health, slots, shards and primaries}
+    long revision() {
+        return revision;
     }
 
     long currentEpoch() {
@@ -109,6 +115,8 @@ final class ClusterTable {
         Invariant.check(byId.put(node.id(), node) == null, "a node is added once", node);
         int index = Collections.binarySearch(ordered, node);
         ordered.add(-index - 1, node);
+        node.onChange(() -> revision++);
+        revision++;
     }
 
     /// Changes the id of a node: to its real one after a handshake, or to a new one by CLUSTER
@@ -145,6 +153,7 @@ final class ClusterTable {
             replica.touch();
         }
         node.replicas.clear();
+        revision++;
         ordered.remove(Collections.binarySearch(ordered, node));
         byId.remove(node.id());
     }
@@ -161,6 +170,7 @@ final class ClusterTable {
             }
         }
         replica.primary = primary;
+        revision++;
         if (primary != null) {
             primary.replicas.add(replica);
             primary.set(NodeFlags.MIGRATE_TO);
@@ -291,7 +301,7 @@ final class ClusterTable {
             if (node.primary == myself
                     || (node != myself
                             && node.head().slotCount() == 0
-                            && node.shardId.equals(myself.shardId))) {
+                            && node.shardId().equals(myself.shardId()))) {
                 peers.add(node);
             }
         }
@@ -331,6 +341,6 @@ final class ClusterTable {
 
     /// {@return whether both belong to one shard: by role as we know it, or by announced shard id}
     static boolean sameShard(Node one, Node other) {
-        return one.head() == other.head() || one.shardId.equals(other.shardId);
+        return one.head() == other.head() || one.shardId().equals(other.shardId());
     }
 }

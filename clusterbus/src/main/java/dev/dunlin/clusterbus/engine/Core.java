@@ -11,6 +11,9 @@ import java.util.random.RandomGenerator;
 /// What all rules share: the table, the outbox, the time of this step, the settings and the seeded
 /// generator.
 final class Core {
+    /// With more nodes, work for all of them in every step would take too long, and so would messages to all of them (ADR 47).
+    private static final int SMALL_NODES_MAX = 64;
+
     final ClusterTable table;
     final Outbox outbox = new Outbox();
     final Voters voters = new Voters(this);
@@ -21,6 +24,9 @@ final class Core {
     long nowMs;
     HostStatus status = HostStatus.primary(0);
     InSyncStatus inSync = InSyncStatus.UNKNOWN;
+
+    /// Whether this step is a tick.
+    boolean ticking;
 
     /// Whether the cluster state has to be recomputed at the end of this step.
     boolean stateStale = true;
@@ -49,6 +55,22 @@ final class Core {
         return table.myself();
     }
 
+    boolean isLarge() {
+        return table.size() > SMALL_NODES_MAX;
+    }
+
+    /// {@return whether this step does work for all nodes that could also wait for the next tick}
+    boolean isFullStep() {
+        return ticking || !isLarge();
+    }
+
+    /// Call this when a link has opened or closed. A large cluster shows that with a later view.
+    void linkChanged() {
+        if (!isLarge()) {
+            outbox.changed();
+        }
+    }
+
     Member asMember() {
         return new Member(myself().id(), inSync.incarnation());
     }
@@ -67,7 +89,7 @@ final class Core {
                     case NO_DATA -> true;
                     case NEVER_SYNCED ->
                             status.stamp().equals(HistoryStamp.NONE)
-                                    || status.stamp().isForeignTo(myself().shardId);
+                                    || status.stamp().isForeignTo(myself().shardId());
                     case UP, DOWN -> false;
                 };
         return unusable
@@ -77,7 +99,7 @@ final class Core {
 
     /// {@return the stamp for a history that this primary begins now}
     HistoryStamp newStamp() {
-        return HistoryStamp.of(myself().shardId, myself().configEpoch);
+        return HistoryStamp.of(myself().shardId(), myself().configEpoch);
     }
 
     NodeId randomId() {

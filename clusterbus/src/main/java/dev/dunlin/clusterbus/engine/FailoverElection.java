@@ -38,6 +38,9 @@ final class FailoverElection {
     /// ask again.
     private static final long MANUAL_RETRY_MS = 100;
 
+    /// How often a replica asks again as soon as a manual failover would, because another shard has asked in the same epoch or a later one.
+    private static final int CONTESTED_ATTEMPTS_MAX = 10;
+
     /// How many node timeouts a primary that is back has until the others stop counting it as
     /// failed.
     private static final int BACK_TIMEOUTS = 3;
@@ -82,6 +85,11 @@ final class FailoverElection {
     private boolean siblingsAsked;
     private int rank;
     private int attempts;
+
+    /// Whether another shard's request may have taken votes from this attempt, and how often that has happened.
+    private boolean contested;
+
+    private int contestedAttempts;
     private long startMs;
 
     /// When we decided to request votes. Every vote is given later than this, and its voter is
@@ -191,8 +199,18 @@ final class FailoverElection {
     }
 
     /// Another node asks for votes.
-    void requestSeen(Node candidate) {
+    void requestSeen(Node candidate, long candidateEpoch) {
         Node myself = core.myself();
+        if (phase == Phase.REQUESTED
+                && !manual
+                && !contested
+                && candidate.primary != myself.primary
+                && candidateEpoch >= epoch
+                && contestedAttempts < CONTESTED_ATTEMPTS_MAX) {
+            contested = true;
+            contestedAttempts++;
+            voteTimeoutMs = Math.min(voteTimeoutMs, shortTimeoutMs());
+        }
         if (candidate.primary == myself.primary
                 && isAhead(candidate.position(), candidate.id(), core.position(), myself.id())) {
             betterAskedMs = core.nowMs;
@@ -206,6 +224,8 @@ final class FailoverElection {
         manual = false;
         rank = 0;
         attempts = 0;
+        contested = false;
+        contestedAttempts = 0;
         retryMs = 0;
         votes.clear();
     }
@@ -342,6 +362,7 @@ final class FailoverElection {
 
     private void schedule(Node primary, boolean manualNow) {
         phase = Phase.SCHEDULED;
+        contested = false;
         manual = manualNow;
         votes.clear();
         attempts++;
@@ -416,8 +437,7 @@ final class FailoverElection {
         decidedMs = core.nowMs;
         requestedMs = NOT_YET;
         phase = Phase.REQUESTED;
-        voteTimeoutMs =
-                manual ? MANUAL_RETRY_MS + core.random.nextInt((int) MANUAL_RETRY_MS) : retryMs();
+        voteTimeoutMs = manual ? shortTimeoutMs() : retryMs();
         core.outbox.saveAndSync();
         var header = headers.header();
         if (!manual && core.nowMs - primary.failedAtMs <= core.config.nodeTimeoutMs() / 2) {
@@ -487,6 +507,10 @@ final class FailoverElection {
         roles.promote(won, record);
     }
 
+    private long shortTimeoutMs() {
+        return MANUAL_RETRY_MS + core.random.nextInt((int) MANUAL_RETRY_MS);
+    }
+
     private long retryMs() {
         return Math.max(RETRY_MS_MIN, core.config.nodeTimeoutMs() / 2);
     }
@@ -502,6 +526,9 @@ final class FailoverElection {
             // us. Let that pass, and its next attempt.
             attempts = 0;
             retryMs = core.nowMs + 3 * core.config.electionTimeoutMs();
+        } else if (contested) {
+            attempts--;
+            retryMs = core.nowMs;
         } else if (attempts < QUICK_ATTEMPTS_MAX) {
             retryMs = core.nowMs + core.random.nextInt((int) retryMs());
         } else {

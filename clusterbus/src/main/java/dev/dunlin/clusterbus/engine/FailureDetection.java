@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.engine;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.wire.Fail;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Decides which nodes are pinged, suspected (PFAIL), failed (FAIL), and recovered (cluster spec,
@@ -38,8 +39,8 @@ final class FailureDetection {
     private final WriteLease lease;
     private long lastRandomPingMs;
 
-    /// Whether there is a new suspicion to send to other nodes.
-    private boolean suspicionToSend;
+    /// The new suspicions, which are not sent to other nodes yet.
+    private final List<Node> newlySuspected = new ArrayList<>();
 
     FailureDetection(
             Core core,
@@ -191,7 +192,7 @@ final class FailureDetection {
                             + " silentMs="
                             + (core.nowMs - node.dataReceivedMs));
             core.topologyChanged();
-            suspicionToSend = true;
+            newlySuspected.add(node);
             decideFailure(node);
         }
     }
@@ -240,11 +241,23 @@ final class FailureDetection {
 
     /// Notifies the nodes that count failure reports: the voters, and the replicas of suspected
     /// primaries, which are waiting for FAIL.
+    ///
+    /// In a large cluster only those replicas are notified. The voters get the reports with the next heartbeats.
     private void sendSuspicions() {
-        if (!suspicionToSend) {
+        if (newlySuspected.isEmpty()) {
             return;
         }
-        suspicionToSend = false;
+        if (!core.isLarge()) {
+            notifyAllWhoCount();
+        } else if (core.voters.contains(core.myself())) {
+            for (Node suspect : newlySuspected) {
+                suspect.replicas.forEach(heartbeats::announce);
+            }
+        }
+        newlySuspected.clear();
+    }
+
+    private void notifyAllWhoCount() {
         for (Node node : core.table.nodes()) {
             if (node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE)) {
                 continue;
@@ -292,7 +305,9 @@ final class FailureDetection {
     /// PFAIL becomes FAIL when a majority of the [Voters] agrees; this node counts if
     /// it is one of them.
     private void decideFailure(Node node) {
-        if (!node.isSuspected() || node.isFailed()) {
+        if (!node.isSuspected()
+                || node.isFailed()
+                || node.failureReports.size() + 1 < core.voters.quorum()) {
             return;
         }
         int opinions = reports(node) + (core.voters.contains(core.myself()) ? 1 : 0);

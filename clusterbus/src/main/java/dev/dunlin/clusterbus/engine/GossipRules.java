@@ -70,6 +70,15 @@ final class GossipRules {
                 failures.withdraw(node, sender);
             }
         }
+        if (core.isLarge()
+                && down
+                && !entry.flags().isFailed()
+                && node.isFailed()
+                && core.nowMs - node.failedAtMs > core.config.heartbeatIntervalMs()) {
+            // It has missed the FAIL message, and random gossip would hardly ever bring it enough
+            // reports.
+            sender.missedFailures.add(node);
+        }
         if (!down && node.pingSentMs == 0 && failures.reports(node) == 0) {
             adoptPongTime(node, entry.pongReceivedSeconds() * 1000);
         }
@@ -145,15 +154,15 @@ final class GossipRules {
 
     private void adoptShardId(Node sender, ShardId shardId) {
         Node myself = core.myself();
-        if (!sender.shardId.equals(shardId)) {
-            sender.shardId = shardId;
+        if (!sender.shardId().equals(shardId)) {
+            sender.shardId(shardId);
             sender.touch();
             core.outbox.save();
         }
         if (sender == myself.primary
-                && !myself.shardId.equals(shardId)
+                && !myself.shardId().equals(shardId)
                 && !core.records.bindsUs()) {
-            myself.shardId = shardId;
+            myself.shardId(shardId);
             myself.touch();
             core.outbox.save();
         }

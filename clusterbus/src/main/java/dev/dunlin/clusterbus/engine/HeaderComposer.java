@@ -35,6 +35,7 @@ final class HeaderComposer {
                 MessageFlags.EXT_DATA
                         | MessageFlags.SHORT_LEASE
                         | MessageFlags.KEEPER
+                        | MessageFlags.SHORT_HEARTBEATS
                         | (core.records.isMember() ? MessageFlags.IN_SYNC : 0)
                         | (core.voters.set() == VoterSet.ALL ? MessageFlags.ALL_VOTE : 0)
                         | (paused ? MessageFlags.PAUSED : 0)

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// and those that have just recovered. Changes spread as fast as in Redis, and takes no more
 /// bandwidth.
 ///
+/// In a large cluster the complete section for a Dunlin node has one entry, because every node gets one from every other (ADR 47).
+///
 /// That would make a new cluster wait for several node timeouts. So a new member gets a long gossip section, and the nodes of a
 /// handshake announce each other to all nodes. They repeat that for a few seconds, because a node ignores the gossip of a sender that it
 /// does not know yet.
@@ -45,6 +47,11 @@ final class Heartbeats {
     private final HeaderComposer headers;
     private final Blacklist blacklist;
     private long introducedMs;
+
+    /// The nodes that were news at this revision of the table. Time alone makes no node news.
+    private List<Node> news = List.of();
+
+    private long newsRevision = -1;
 
     Heartbeats(Core core, HeaderComposer headers, Blacklist blacklist) {
         this.core = core;
@@ -154,10 +161,15 @@ final class Heartbeats {
         if (receiver != null && core.nowMs < receiver.newUntilMs) {
             pickMany(chosen, receiver);
         }
-        for (Node node : core.table.nodes()) {
-            if (isNews(node) && node != receiver) {
+        for (Node node : news()) {
+            if (node != receiver) {
                 chosen.add(node);
             }
+        }
+        if (receiver != null && !receiver.missedFailures.isEmpty()) {
+            receiver.missedFailures.removeIf(node -> !core.table.contains(node));
+            chosen.addAll(receiver.missedFailures);
+            receiver.missedFailures.clear();
         }
         var entries = new ArrayList<GossipEntry>(chosen.size() + 1);
         for (Node node : chosen) {
@@ -167,6 +179,17 @@ final class Heartbeats {
             entries.add(entry(receiver, receiver.flags() | NodeFlags.FAIL));
         }
         return new Gossip(entries, extensions(receiver));
+    }
+
+    private List<Node> news() {
+        if (newsRevision != core.table.revision()) {
+            newsRevision = core.table.revision();
+            news = new ArrayList<>(core.table.nodes());
+        }
+        if (!news.isEmpty()) {
+            news.removeIf(node -> !isNews(node));
+        }
+        return news;
     }
 
     private boolean isNews(Node node) {
@@ -195,7 +218,10 @@ final class Heartbeats {
     private void pickRandom(SortedSet<Node> chosen, @Nullable Node receiver) {
         List<Node> nodes = core.table.nodes();
         int fresh = nodes.size() - 2;
-        int wanted = Math.min(fresh, Math.max(ENTRIES_MIN, nodes.size() / 10));
+        int wanted =
+                core.isLarge() && receiver != null && receiver.shortLease
+                        ? 1
+                        : Math.min(fresh, Math.max(ENTRIES_MIN, nodes.size() / 10));
         for (int pick = 0;
                 pick < wanted * PICKS_PER_ENTRY && chosen.size() < Math.min(wanted, fresh);
                 pick++) {
@@ -244,7 +270,7 @@ final class Heartbeats {
             extensions.add(new HumanNodenameExt(myself.humanNodename));
         }
         extensions.addAll(blacklist.extensions(core.nowMs));
-        extensions.add(new ShardIdExt(myself.shardId));
+        extensions.add(new ShardIdExt(myself.shardId()));
         // Redis logs a warning for each extension that it does not know.
         if (myself.isReplica() && receiver.shortLease && receiver.head() == myself.head()) {
             extensions.add(

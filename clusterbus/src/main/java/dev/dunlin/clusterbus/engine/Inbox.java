@@ -141,7 +141,7 @@ final class Inbox {
             case FailoverAuthRequest _ -> {
                 if (sender != null) {
                     voting.requested(sender, header, election.outranks(sender, header));
-                    election.requestSeen(sender);
+                    election.requestSeen(sender, header.currentEpoch());
                 }
             }
             case FailoverAuthAck _ -> {
@@ -320,7 +320,10 @@ final class Inbox {
             pong(link, sender, GossipRules.holdsFailed(message.gossip(), core.myself()), header);
         }
         if (header.isPrimary()) {
-            boolean sameSlots = header.slots().intersects(core.myself().slots());
+            boolean sameSlots =
+                    header.configEpoch() == core.myself().configEpoch
+                            && header.slots().intersects(core.myself().slots());
+            sender.shareSlots(header.slots());
             ownership.claimed(sender, header.configEpoch(), header.slots(), wasReplica);
             ownership.correct(sender, header);
             epochs.resolveCollision(sender, header.configEpoch(), sameSlots);

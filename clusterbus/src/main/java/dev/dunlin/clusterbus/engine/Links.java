@@ -72,7 +72,7 @@ final class Links {
         node.outbound = trial;
         node.refusedConnects = 0;
         node.touch();
-        core.outbox.changed();
+        core.linkChanged();
     }
 
     /// We try to reach a failed node less often, so that many of them cost little.
@@ -105,7 +105,7 @@ final class Links {
         if (outstandingMs != 0) {
             node.pingSentMs = outstandingMs;
         }
-        core.outbox.changed();
+        core.linkChanged();
         node.touch();
     }
 
@@ -137,7 +137,7 @@ final class Links {
             return;
         }
         link.node.linksEndedByPeer = byPeer;
-        core.outbox.changed();
+        core.linkChanged();
     }
 
     /// Binds an inbound link to the node that sends on it. A node has only one, so an older one is
@@ -182,7 +182,7 @@ final class Links {
             link.node.linksEndedByPeer = false;
         }
         core.outbox.disconnect(link.id);
-        core.outbox.changed();
+        core.linkChanged();
     }
 
     private static void detach(Link link) {

@@ -48,8 +48,8 @@ final class Lookups {
             if (trial != null && core.nowMs - trial.createdMs >= intervalMs()) {
                 links.disconnect(trial);
             }
-            String name = node.lookupName();
-            if (name != null && pending < PENDING_MAX && isDue(node)) {
+            String name = pending < PENDING_MAX && isDue(node) ? node.lookupName() : null;
+            if (name != null) {
                 node.lookupPending = true;
                 node.lookedUpMs = core.nowMs;
                 pending++;
@@ -71,7 +71,8 @@ final class Lookups {
                 || (node.lookedUpMs != 0 && core.nowMs - node.lookedUpMs < intervalMs())) {
             return false;
         }
-        if (node.has(NodeFlags.NOADDR) || node.dialIp() == null) {
+        // A node with an open link has an address.
+        if (node.has(NodeFlags.NOADDR) || (!node.linked() && node.dialIp() == null)) {
             return true;
         }
         // A ping counts as outstanding even while there is no link.

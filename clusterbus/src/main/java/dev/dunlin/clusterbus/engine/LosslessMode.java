@@ -79,7 +79,7 @@ final class LosslessMode {
                 && !named.isFailed()
                 && named.recoveringSinceMs == 0
                 && named.configEpoch > myself.head().configEpoch
-                && named.shardId.equals(myself.shardId)) {
+                && named.shardId().equals(myself.shardId())) {
             roles.replicate(named, false);
         } else if (!record.lossless() && !core.recovering) {
             terms.claim(new Terms.Claim(Terms.Purpose.RESUMPTION, null, List.of(), _ -> {}));

@@ -61,7 +61,7 @@ final class LosslessRefusals {
 
     private static @Nullable CommandResult replicate(@Nullable Node primary, Core core) {
         ShardRecord record = core.records.mine();
-        boolean leaves = primary != null && !primary.shardId.equals(core.myself().shardId);
+        boolean leaves = primary != null && !primary.shardId().equals(core.myself().shardId());
         return record != null && leaves && core.records.bindsUs()
                 ? needed(core.myself().id(), record)
                 : null;

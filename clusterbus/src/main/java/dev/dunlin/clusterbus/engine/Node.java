@@ -13,6 +13,7 @@ import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class Node implements Comparable<Node> {
     /// Far more than a replica in sync needs for what its primary has just written.
     private static final long SETTLED_MS = 100;
+
+    private static final int CAPABILITIES =
+            NodeFlags.EXTENSIONS_SUPPORTED | NodeFlags.LIGHT_PUBLISH;
 
     private NodeId id;
     private int flags;
@@ -41,7 +45,7 @@ final class Node implements Comparable<Node> {
     boolean metByUs;
 
     /// Announced by the node, or else that of its primary, or else generated.
-    ShardId shardId;
+    private ShardId shardId;
 
     final long createdMs;
 
@@ -52,7 +56,9 @@ final class Node implements Comparable<Node> {
     @Nullable Node primary;
     final TreeSet<Node> replicas = new TreeSet<>();
 
-    private final SlotSet.Builder slotBits = SlotSet.builder();
+    /// Only while the slots are being changed; otherwise `slotSet` has them.
+    private SlotSet.@Nullable Builder slotBits;
+
     private int slotCount;
     private @Nullable SlotSet slotSet = SlotSet.EMPTY;
 
@@ -198,6 +204,12 @@ final class Node implements Comparable<Node> {
 
     private @Nullable NodeView view;
 
+    /// Called when its role, its health, its slots or its shard have changed.
+    private Runnable onChange = () -> {};
+
+    /// Nodes that it suspects, and of which we know that they have failed. Our next heartbeat tells it.
+    final TreeSet<Node> missedFailures = new TreeSet<>();
+
     Node(NodeId id, ShardId shardId, int flags, NodeAddress address, long nowMs) {
         this.id = id;
         this.shardId = shardId;
@@ -216,6 +228,32 @@ final class Node implements Comparable<Node> {
         view = null;
     }
 
+    /// Only for [ClusterTable#add].
+    void onChange(Runnable listener) {
+        onChange = listener;
+    }
+
+    private void flagsChanged(int mask) {
+        view = null;
+        if ((mask & ~CAPABILITIES) != 0) {
+            changed();
+        }
+    }
+
+    private void changed() {
+        view = null;
+        onChange.run();
+    }
+
+    ShardId shardId() {
+        return shardId;
+    }
+
+    void shardId(ShardId changed) {
+        shardId = changed;
+        onChange.run();
+    }
+
     int flags() {
         return flags;
     }
@@ -230,7 +268,7 @@ final class Node implements Comparable<Node> {
             return false;
         }
         flags |= mask;
-        view = null;
+        flagsChanged(mask);
         return true;
     }
 
@@ -240,7 +278,7 @@ final class Node implements Comparable<Node> {
             return false;
         }
         flags &= ~mask;
-        view = null;
+        flagsChanged(mask);
         return true;
     }
 
@@ -289,25 +327,37 @@ final class Node implements Comparable<Node> {
 
     SlotSet slots() {
         if (slotSet == null) {
-            slotSet = slotBits.build();
+            slotSet = Objects.requireNonNull(slotBits).build();
+            slotBits = null;
         }
         return slotSet;
     }
 
+    /// Keeps `same` in place of its own slots if they are equal. That saves memory, and makes the next comparison quick.
+    void shareSlots(SlotSet same) {
+        if (same.equals(slots())) {
+            slotSet = same;
+        }
+    }
+
+    private SlotSet.Builder changeSlots() {
+        SlotSet.Builder bits = slotBits == null ? slots().toBuilder() : slotBits;
+        slotBits = bits;
+        slotSet = null;
+        changed();
+        return bits;
+    }
+
     /// Only for [ClusterTable#bind] and [ClusterTable#unbind].
     void addSlot(int slot) {
-        slotBits.add(slot);
+        changeSlots().add(slot);
         slotCount++;
-        slotSet = null;
-        view = null;
     }
 
     /// Only for [ClusterTable#bind] and [ClusterTable#unbind].
     void removeSlot(int slot) {
-        slotBits.remove(slot);
+        changeSlots().remove(slot);
         slotCount--;
-        slotSet = null;
-        view = null;
     }
 
     /// Records the replication offset from its message.

@@ -35,7 +35,7 @@ final class RecordExchange {
         }
         if (message.kind() == KeeperMessage.Kind.REPLY) {
             writer.answered(sender.id(), theirs, message.nonce());
-            if (theirs.shard().equals(core.myself().shardId)) {
+            if (theirs.shard().equals(core.myself().shardId())) {
                 sender.confirmedRecord = theirs;
             }
             return;
@@ -59,9 +59,9 @@ final class RecordExchange {
         if (primary != null
                 && primary.id().equals(record.primary())
                 && primary.isFailed()
-                && core.records.of(myself.shardId).record() == null) {
-            primary.shardId = record.shard();
-            myself.shardId = record.shard();
+                && core.records.of(myself.shardId()).record() == null) {
+            primary.shardId(record.shard());
+            myself.shardId(record.shard());
             primary.touch();
             myself.touch();
             core.outbox.saveAndSync();
@@ -94,7 +94,7 @@ final class RecordExchange {
         if (due && core.myself().leadsSlots()) {
             tellOrphans();
         }
-        KeptRecord kept = core.records.of(core.myself().shardId);
+        KeptRecord kept = core.records.of(core.myself().shardId());
         ShardRecord record = kept.record();
         if (record == null) {
             return;
@@ -115,7 +115,7 @@ final class RecordExchange {
                     && primary.isFailed()
                     && !node.isInSync
                     && core.records.losslessOf(primary) != null) {
-                tell(node, primary.shardId);
+                tell(node, primary.shardId());
             }
         }
     }

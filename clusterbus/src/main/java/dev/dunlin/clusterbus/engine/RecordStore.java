@@ -50,7 +50,7 @@ final class RecordStore {
 
     /// {@return the record of our shard if it is lossless or may be, or else null}
     @Nullable ShardRecord mine() {
-        return kept.isEmpty() ? null : of(core.myself().shardId).activeRecord();
+        return kept.isEmpty() ? null : of(core.myself().shardId()).activeRecord();
     }
 
     boolean isLossless() {
@@ -77,7 +77,7 @@ final class RecordStore {
 
     /// {@return the lossless record of the shard that `primary` leads, or null}
     @Nullable ShardRecord losslessOf(Node primary) {
-        ShardRecord record = of(primary.shardId).record();
+        ShardRecord record = of(primary.shardId()).record();
         return record != null && record.lossless() ? record : null;
     }
 
@@ -116,7 +116,7 @@ final class RecordStore {
                 nonces.remove(record.shard());
             }
             if (record.hasKeeper(core.myself().id())
-                    || record.shard().equals(core.myself().shardId)) {
+                    || record.shard().equals(core.myself().shardId())) {
                 core.outbox.saveAndSync();
             } else {
                 core.outbox.saveSoon(core.nowMs);

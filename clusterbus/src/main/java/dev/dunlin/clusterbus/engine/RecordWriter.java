@@ -58,7 +58,7 @@ final class RecordWriter {
 
     /// Asks for promises for a term that is `step` above all that we know of.
     void claim(long step, List<NodeId> keepersInstead) {
-        ShardId mine = core.myself().shardId;
+        ShardId mine = core.myself().shardId();
         begin(mine, Math.max(seenTerm, core.records.of(mine).promisedTerm()) + step, null);
         seenTerm = term;
         nonce = core.random.nextLong(1, Long.MAX_VALUE);

@@ -83,7 +83,7 @@ final class Roles {
         myself.set(NodeFlags.REPLICA);
         core.table.unbindAll(myself);
         core.table.setPrimary(myself, primary);
-        myself.shardId = primary.shardId;
+        myself.shardId(primary.shardId());
         manualFailover.reset();
         core.outbox.host(follow(primary, fullSync));
         // A replica shows the epoch of its primary, which must not go back after a power cut.
@@ -117,7 +117,7 @@ final class Roles {
         }
         if (primary != null && primary != sender && sender.primary != primary) {
             core.table.setPrimary(sender, primary);
-            sender.shardId = primary.shardId;
+            sender.shardId(primary.shardId());
             if (primary.isMyself()) {
                 // After a power cut we must know which nodes may have newer data.
                 core.outbox.saveAndSync();
@@ -182,7 +182,7 @@ final class Roles {
         if (grandPrimary != null
                 && grandPrimary != myself
                 && grandPrimary.isPrimary()
-                && (!core.records.bindsUs() || grandPrimary.shardId.equals(myself.shardId))) {
+                && (!core.records.bindsUs() || grandPrimary.shardId().equals(myself.shardId()))) {
             replicate(grandPrimary);
         }
     }

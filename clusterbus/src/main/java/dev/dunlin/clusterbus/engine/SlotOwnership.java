@@ -181,7 +181,7 @@ final class SlotOwnership {
         if (core.records.isLossless()) {
             // A lossless shard has one primary, and never follows another shard. RecordSlots
             // deletes the keys of slots that have left.
-            if (claimant.shardId.equals(myself.shardId)
+            if (claimant.shardId().equals(myself.shardId())
                     && claimant != head
                     && (!lost.isEmpty() || head.configEpoch < epoch)) {
                 roles.replicate(claimant, false);

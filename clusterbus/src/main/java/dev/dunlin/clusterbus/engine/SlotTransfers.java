@@ -139,7 +139,7 @@ final class SlotTransfers {
 
     private @Nullable ShardRecord peerOf(String primary) {
         Node node = core.table.find(primary);
-        return node == null || node.shardId.equals(core.myself().shardId)
+        return node == null || node.shardId().equals(core.myself().shardId())
                 ? null
                 : core.records.losslessOf(node);
     }

@@ -50,7 +50,7 @@ final class StateFile {
                             node.id(),
                             node.address,
                             node.humanNodename,
-                            node.shardId,
+                            node.shardId(),
                             NodeFlags.of(node.flags() & ~VOLATILE),
                             node.primary == null ? null : node.primary.id(),
                             node.pingSentMs,
@@ -83,11 +83,12 @@ final class StateFile {
         for (PersistedNode saved : state.nodes()) {
             Node node = known(table, saved.id());
             saved.slots().forEach(slot -> table.bind(slot, node));
+            node.shareSlots(saved.slots());
             maxEpoch = Math.max(maxEpoch, node.configEpoch);
             Node primary = table.find(saved.primary());
             if (node.isReplica() && primary != null && primary != node) {
                 table.setPrimary(node, primary);
-                node.shardId = primary.shardId;
+                node.shardId(primary.shardId());
             }
         }
         table.restoreEpochs(maxEpoch, state.lastVoteEpoch());

@@ -141,7 +141,7 @@ final class Terms {
         boolean ours = record.equals(newest) || Objects.equals(newest, pending);
         return !ours
                 || !core.myself().isPrimary()
-                || !record.shard().equals(core.myself().shardId)
+                || !record.shard().equals(core.myself().shardId())
                 || core.inSync.incarnation() != incarnation;
     }
 
@@ -173,13 +173,13 @@ final class Terms {
 
     /// {@return the content of the first record of our term, or null when we may not lead}
     private @Nullable ShardRecord firstRecord(Claim won) {
-        ShardRecord newest = core.records.of(core.myself().shardId).record();
+        ShardRecord newest = core.records.of(core.myself().shardId()).record();
         Member me = core.asMember();
         if (newest == null || (!newest.lossless() && won.purpose() == Purpose.SWITCH)) {
             return won.newKeepers().isEmpty()
                     ? null
                     : new ShardRecord(
-                            core.myself().shardId,
+                            core.myself().shardId(),
                             0,
                             newest == null ? 0 : newest.version(),
                             false,

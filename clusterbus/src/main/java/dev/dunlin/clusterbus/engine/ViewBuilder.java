@@ -6,6 +6,7 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,7 +40,9 @@ final class ViewBuilder {
 
     /// {@return whether times and offsets are due for a refresh}
     boolean isDue() {
-        return core.nowMs - timesAtMs >= TIMES_MS;
+        // A large cluster gets a millisecond for each node, so that the work in a second does not
+        // grow.
+        return core.nowMs - timesAtMs >= Math.max(TIMES_MS, core.table.size());
     }
 
     ClusterView build() {
@@ -51,9 +54,13 @@ final class ViewBuilder {
             }
         }
         if (nodesStale()) {
-            var fresh = new TreeMap<NodeId, NodeView>();
-            for (Node node : core.table.nodes()) {
-                fresh.put(node.id(), node.view());
+            // Copying a sorted map takes no comparisons.
+            var fresh = new TreeMap<>(nodes);
+            if (!refresh(fresh)) {
+                fresh.clear();
+                for (Node node : core.table.nodes()) {
+                    fresh.put(node.id(), node.view());
+                }
             }
             nodes = Collections.unmodifiableSortedMap(fresh);
         }
@@ -97,6 +104,22 @@ final class ViewBuilder {
                 next.writesPausedUntilMs(),
                 next.messages(),
                 next.inSync());
+    }
+
+    /// {@return whether `views` has the same nodes as the table, so that all views could be replaced}
+    private boolean refresh(Map<NodeId, NodeView> views) {
+        if (views.size() != core.table.size()) {
+            return false;
+        }
+        Iterator<Node> inOrder = core.table.nodes().iterator();
+        for (Map.Entry<NodeId, NodeView> entry : views.entrySet()) {
+            Node node = inOrder.next();
+            if (!node.id().equals(entry.getKey())) {
+                return false;
+            }
+            entry.setValue(node.view());
+        }
+        return true;
     }
 
     private boolean nodesStale() {

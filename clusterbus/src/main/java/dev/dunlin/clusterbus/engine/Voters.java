@@ -7,6 +7,9 @@ package dev.dunlin.clusterbus.engine;
 /// [VoterSet] in every header, and its replicas use that instead of their own setting.
 final class Voters {
     private final Core core;
+    private long countedRevision = -1;
+    private VoterSet countedSet = VoterSet.PRIMARIES;
+    private int count;
 
     Voters(Core core) {
         this.core = core;
@@ -25,10 +28,14 @@ final class Voters {
     }
 
     int count() {
-        int count = 0;
-        for (Node node : core.table.nodes()) {
-            if (contains(node)) {
-                count++;
+        if (countedRevision != core.table.revision() || countedSet != set()) {
+            countedRevision = core.table.revision();
+            countedSet = set();
+            count = 0;
+            for (Node node : core.table.nodes()) {
+                if (contains(node)) {
+                    count++;
+                }
             }
         }
         return count;

@@ -62,7 +62,7 @@ final class Voting {
             // It may not know that its shard is lossless, or we may have missed that the mode was
             // switched off.
             core.debug("failover vote denied candidate=" + candidate.id() + " reason=NOT_IN_SYNC");
-            exchange.tell(candidate, primary.shardId);
+            exchange.tell(candidate, primary.shardId());
             return false;
         }
         boolean forced = header.messageFlags().isForceAck();

@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.engine;
 import dev.dunlin.clusterbus.model.WriteLeaseView;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Decides until when this primary may serve.
 ///
@@ -66,6 +67,11 @@ final class WriteLease {
 
     private boolean newEpochDue;
 
+    /// The table's revision and the settings at the last [#settle].
+    private long settledRevision = -1;
+
+    private @Nullable EngineConfig settledConfig;
+
     WriteLease(Core core) {
         this.core = core;
         this.replicasAtLapse = List.copyOf(core.myself().replicas);
@@ -99,7 +105,7 @@ final class WriteLease {
     void restart() {
         countFromNow();
         lapse();
-        settle();
+        recompute();
     }
 
     /// Ends the lease, because a replica may have been elected in any epoch after `epoch`.
@@ -132,7 +138,7 @@ final class WriteLease {
         newEpochDue = false;
         contactSinceMs = 0;
         held = false;
-        settle();
+        recompute();
     }
 
     /// A ping may have been sent, and even answered, earlier in this very millisecond.
@@ -172,6 +178,14 @@ final class WriteLease {
 
     /// Recomputes the lease from the confirmations.
     void settle() {
+        if (!mayWaitForTick()) {
+            recompute();
+        }
+    }
+
+    private void recompute() {
+        settledRevision = core.table.revision();
+        settledConfig = core.config;
         if (!isAlone()) {
             aloneSinceMs = NEVER;
         } else if (aloneSinceMs == NEVER) {
@@ -182,6 +196,15 @@ final class WriteLease {
             view = next;
             core.outbox.changed();
         }
+    }
+
+    /// {@return whether the lease could only begin or get longer, and does not end before the next tick}
+    @SuppressWarnings("ReferenceEquality") // A change of the settings is a new object.
+    private boolean mayWaitForTick() {
+        return !core.isFullStep()
+                && settledRevision == core.table.revision()
+                && settledConfig == core.config
+                && (!held || view.validAt(core.nowMs + core.config.leaseMs() / 3));
     }
 
     /// Right after an election, the siblings and the old primary have not said yet that they follow

@@ -206,7 +206,10 @@ public final class SlotSet {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof SlotSet set && hash == set.hash && Arrays.equals(words, set.words);
+        return this == other
+                || (other instanceof SlotSet set
+                        && hash == set.hash
+                        && Arrays.equals(words, set.words));
     }
 
     @Override

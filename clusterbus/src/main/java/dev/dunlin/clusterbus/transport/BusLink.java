@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.transport;
 
+import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.DecodeFailure;
 import dev.dunlin.clusterbus.wire.Decoded;
+import dev.dunlin.clusterbus.wire.LinkCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
@@ -10,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +32,7 @@ public final class BusLink {
 
     private final LinkContext context;
     private final boolean inbound;
+    private final LinkCodec codec = new LinkCodec();
     private State state;
     private @Nullable Channel channel;
     private @Nullable BusLinkListener listener;
@@ -90,6 +94,20 @@ public final class BusLink {
     public long pendingBytes() {
         var buffer = channel().unsafe().outboundBuffer();
         return buffer == null ? 0 : buffer.totalPendingWriteBytes();
+    }
+
+    LinkCodec codec() {
+        return codec;
+    }
+
+    /// Sends a message as [#send(ByteBuf)] does, in its short form if it has one.
+    ///
+    /// @param fullFrame encodes the message
+    public void send(BusMessage message, Function<BusMessage, ByteBuf> fullFrame) {
+        if (isOpen()) {
+            ByteBuf shortFrame = codec.shorten(message, channel().alloc());
+            send(shortFrame == null ? fullFrame.apply(message) : shortFrame);
+        }
     }
 
     /// Sends one frame and takes ownership of it. If the link is not open, the frame is dropped; if

@@ -29,7 +29,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
                     if (in.readableBytes() < bytes) {
                         return;
                     }
-                    link.onDecoded(BusCodec.decode(in.readSlice(bytes)));
+                    link.onDecoded(link.codec().decode(in.readSlice(bytes)));
                 }
             }
         }

@@ -201,14 +201,29 @@ public final class BusCodec {
             throws Malformed {
         int count = frame.getUnsignedShort(start + COUNT_AT);
         int extensionCount = HeaderCodec.extensionCount(frame, start);
-        int gossipAt = start + HEADER_BYTES;
-        int extensionsAt = gossipAt + count * GOSSIP_BYTES;
-        int end = start + length;
-        expect(count <= GOSSIP_ENTRIES_MAX && extensionsAt <= end);
         // The C servers are inconsistent about extensions without this flag, so we refuse them.
         if (extensionCount > 0 && !header.messageFlags().hasExtData()) {
             throw new Malformed(DecodeFailure.BAD_EXTENSION);
         }
+        Body body = body(frame, start + HEADER_BYTES, start + length, count, extensionCount);
+        Gossip gossip = body.gossip();
+        Invariant.check(type.code() <= MessageType.MEET.code(), "a type with gossip", type);
+        BusMessage message =
+                switch (type) {
+                    case PING -> new Ping(header, gossip);
+                    case PONG -> new Pong(header, gossip);
+                    default -> new Meet(header, gossip);
+                };
+        return new Decoded.Received(message, body.ignoredParts());
+    }
+
+    /// What follows the header of a heartbeat; see [Decoded.Received].
+    record Body(Gossip gossip, int ignoredParts) {}
+
+    static Body body(ByteBuf frame, int gossipAt, int end, int count, int extensionCount)
+            throws Malformed {
+        int extensionsAt = gossipAt + count * GOSSIP_BYTES;
+        expect(count <= GOSSIP_ENTRIES_MAX && extensionsAt <= end);
         var extensions = new ArrayList<PingExtension>();
         int ignored = ExtensionCodec.read(frame, extensionsAt, end, extensionCount, extensions);
         List<GossipEntry> entries;
@@ -218,15 +233,7 @@ public final class BusCodec {
             entries = List.of();
             ignored++;
         }
-        var gossip = new Gossip(entries, extensions);
-        Invariant.check(type.code() <= MessageType.MEET.code(), "a type with gossip", type);
-        BusMessage message =
-                switch (type) {
-                    case PING -> new Ping(header, gossip);
-                    case PONG -> new Pong(header, gossip);
-                    default -> new Meet(header, gossip);
-                };
-        return new Decoded.Received(message, ignored);
+        return new Body(new Gossip(entries, extensions), ignored);
     }
 
     /// Appends `message` as one frame to `out`.
@@ -268,7 +275,7 @@ public final class BusCodec {
             case Unknown(BusHeader header, int type) -> HeaderCodec.write(out, header, type, 0, 0);
             case LightPublish(boolean sharded, PublishBody body) -> {
                 var type = sharded ? MessageType.PUBLISHSHARD : MessageType.PUBLISH;
-                encodeLightHeader(type, out);
+                encodeLightHeader(type.code(), out);
                 encodePublish(body, out);
             }
         }
@@ -294,12 +301,12 @@ public final class BusCodec {
         }
     }
 
-    private static void encodeLightHeader(MessageType type, ByteBuf out) {
+    static void encodeLightHeader(int type, ByteBuf out) {
         out.writeInt(SIGNATURE);
         out.writeInt(0);
         out.writeShort(VERSION);
         out.writeShort(0);
-        out.writeShort(type.code() | LIGHT);
+        out.writeShort(type | LIGHT);
         out.writeShort(0);
     }
 

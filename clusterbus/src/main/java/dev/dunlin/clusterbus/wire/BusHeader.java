@@ -41,6 +41,24 @@ public record BusHeader(
         return primary == null;
     }
 
+    /// {@return this header with other values of what changes often}
+    BusHeader with(long newCurrentEpoch, long newOffset, boolean newClusterOk) {
+        return new BusHeader(
+                sender,
+                newCurrentEpoch,
+                configEpoch,
+                newOffset,
+                slots,
+                primary,
+                ip,
+                port,
+                secondaryPort,
+                busPort,
+                flags,
+                newClusterOk,
+                messageFlags);
+    }
+
     /// {@return this header with further bits of [MessageFlags]}
     public BusHeader withMessageFlags(int mask) {
         var newFlags = messageFlags.with(mask);

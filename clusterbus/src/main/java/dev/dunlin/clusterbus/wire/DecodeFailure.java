@@ -35,7 +35,10 @@ public enum DecodeFailure {
     BAD_EXTENSION(false),
 
     /// A message about a shard record whose body is not valid.
-    BAD_RECORD(false);
+    BAD_RECORD(false),
+
+    /// A short heartbeat that is malformed, or has no full one before it.
+    BAD_SHORT_HEARTBEAT(true);
 
     private final boolean closesLink;
 

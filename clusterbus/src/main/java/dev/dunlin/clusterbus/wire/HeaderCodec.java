@@ -57,7 +57,7 @@ final class HeaderCodec {
                 extensionCount > 0
                         ? header.messageFlags().with(MessageFlags.EXT_DATA)
                         : header.messageFlags();
-        out.writeByte(messageFlags.bits());
+        out.writeShortLE(messageFlags.bits());
         out.writeZero(start + HEADER_BYTES - out.writerIndex());
     }
 
@@ -75,7 +75,7 @@ final class HeaderCodec {
                 frame.getUnsignedShort(start + BUS_PORT_AT),
                 NodeFlags.of(frame.getUnsignedShort(start + FLAGS_AT)),
                 frame.getByte(start + STATE_AT) == STATE_OK,
-                new MessageFlags(frame.getUnsignedByte(start + MESSAGE_FLAGS_AT)));
+                new MessageFlags(frame.getUnsignedShortLE(start + MESSAGE_FLAGS_AT)));
     }
 
     static int extensionCount(ByteBuf frame, int start) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.wire;
 
-/// Bits that concern one message, not its sender (`mflags[0]` of the header).
+/// Bits that concern one message, not its sender (`mflags[0]` and `mflags[1]` of the header).
 public record MessageFlags(int bits) {
     /// The sending primary has paused writes for a manual failover; its offset does not advance.
     public static final int PAUSED = 1;
@@ -29,6 +29,9 @@ public record MessageFlags(int bits) {
     /// The sender's lease is the short one. Only Dunlin sets this bit; other servers ignore it.
     public static final int SHORT_LEASE = 1 << 7;
 
+    /// The sender understands the short heartbeats of [LinkCodec]. Only Dunlin sets this bit; other servers ignore its byte.
+    public static final int SHORT_HEARTBEATS = 1 << 15;
+
     public static final MessageFlags NONE = new MessageFlags(0);
 
     /// Keeps only the bits that are defined here.
@@ -41,7 +44,8 @@ public record MessageFlags(int bits) {
                         | IN_SYNC
                         | KEEPER
                         | RECOVERING
-                        | SHORT_LEASE;
+                        | SHORT_LEASE
+                        | SHORT_HEARTBEATS;
     }
 
     public boolean has(int mask) {

@@ -77,12 +77,11 @@ final class DataInvariant {
         if (!primary.serves()) {
             return;
         }
-        List<SimNode> copies = copiesOf(shardOf(primary));
         for (int slot : DataSet.SLOTS) {
             if (primary.slots().contains(slot)
                     && shardOf(primary).equals(servedBy.get(slot))
                     && !cluster.invariants.disputed.contains(slot)) {
-                advance(primary, slot, copies);
+                advance(primary, slot, copiesOf(shardOf(primary)));
             }
         }
     }

@@ -53,6 +53,9 @@ public final class SimCluster {
     /// Whole-slot migrations whose outcome not all nodes know yet.
     final List<SlotMigration> migrations = new ArrayList<>();
 
+    /// Whether the invariants are checked at each step. With hundreds of nodes that would take hours.
+    private boolean checksSteps = true;
+
     private final long seed;
     private final SplittableRandom random;
     private final EngineConfig template;
@@ -125,6 +128,16 @@ public final class SimCluster {
                 () -> cluster.nodes.stream().allMatch(node -> node.view().health().ok()),
                 30,
                 TimeUnit.SECONDS);
+        return cluster;
+    }
+
+    /// {@return a cluster with one replica for each primary, whose nodes have just started}
+    static SimCluster starting(
+            long seed, int primaries, EngineConfig config, BusLoad load, boolean checksSteps) {
+        var cluster = new SimCluster(seed, config);
+        cluster.checksSteps = checksSteps;
+        cluster.network.load = load;
+        cluster.form(primaries, 1);
         return cluster;
     }
 
@@ -543,11 +556,21 @@ public final class SimCluster {
     }
 
     void checkAfterStep(SimNode node) {
-        lossless.check(node);
-        invariants.afterStep(node);
+        if (checksSteps) {
+            lossless.check(node);
+            invariants.afterStep(node);
+        }
     }
 
     void checkBeforeSend(SimNode node, Effect.Send send, PersistedState synced) {
-        invariants.beforeSend(node, send, synced);
+        if (checksSteps) {
+            invariants.beforeSend(node, send, synced);
+        }
+    }
+
+    void checkBeforePublish(SimNode node, ClusterView view, PersistedState synced) {
+        if (checksSteps) {
+            invariants.beforePublish(node, view, synced);
+        }
     }
 }

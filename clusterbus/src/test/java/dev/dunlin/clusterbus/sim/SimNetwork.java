@@ -5,6 +5,7 @@ import dev.dunlin.clusterbus.engine.Event;
 import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.KeeperMessage;
+import dev.dunlin.clusterbus.wire.LinkCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -44,6 +45,9 @@ final class SimNetwork {
 
     long delayMicrosMin = 100;
     long delayMicrosMax = 1_500;
+
+    /// Counts what is sent, if it is set before the first connection.
+    @Nullable BusLoad load;
 
     SimNetwork(SimClock clock, SplittableRandom random) {
         this.clock = clock;
@@ -113,6 +117,9 @@ final class SimNetwork {
         Stream stream = connection.streamFrom(from);
         if (!(message instanceof KeeperMessage record
                 && losesRecords.loses(from, stream.to, record.kind()))) {
+            if (load != null && stream.codec != null) {
+                load.sent(from, stream.codec, message);
+            }
             stream.put(message);
         }
     }
@@ -141,8 +148,11 @@ final class SimNetwork {
         private final Connection connection;
         private final SimNode from;
         private final SimNode to;
-        private final ArrayDeque<Object> held = new ArrayDeque<>();
+        private final ArrayDeque<Object> held = new ArrayDeque<>(0);
         private long lastArrivalMicros;
+
+        /// That of the sending end, only while the load is measured.
+        private final @Nullable LinkCodec codec = load == null ? null : new LinkCodec();
 
         Stream(Connection connection, SimNode from, SimNode to) {
             this.connection = connection;
@@ -172,6 +182,10 @@ final class SimNetwork {
                 held.add(item);
             } else if (item instanceof BusMessage message) {
                 if (connection.endOpen(to)) {
+                    LinkCodec back = connection.streamFrom(to).codec;
+                    if (back != null) {
+                        back.heard(message);
+                    }
                     to.deliver(new Event.Received(connection.linkOf(to), message, clock.nowMs()));
                 } else if (connection.endOpen(from)) {
                     // Nobody there knows this connection any more.

@@ -277,7 +277,9 @@ public final class SimNode {
         handling = event;
         handledAtMs = cluster.nowMs();
         note(event);
-        List<Effect> effects = engine.step(stamped);
+        BusLoad load = cluster.network.load;
+        List<Effect> effects =
+                load == null ? engine.step(stamped) : load.timed(this, engine, stamped);
         cluster.trace.add(
                 cluster.clock.nowMicros(),
                 index,
@@ -384,7 +386,7 @@ public final class SimNode {
                 scheduleDrain();
             }
             case Effect.PublishView(ClusterView published) -> {
-                cluster.invariants.beforePublish(this, published, disk.synced());
+                cluster.checkBeforePublish(this, published, disk.synced());
                 publish(published);
             }
             case Effect.ReplicateFrom(NodeId primary, var _, boolean fullSync) ->
