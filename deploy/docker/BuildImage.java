@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 /// Run from source by `build-image`, whose folder is the first argument. Everything is built under `deploy/target/image`.
 static final String USAGE =
         """
-        usage: build-image [--tag NAME:TAG] [--base IMAGE | --archive FILE | --rootfs DIR] [--skip-jars]
+        usage: build-image [--tag NAME:TAG] [--base IMAGE | --archive FILE | --rootfs DIR] [--skip-jars] [--no-class-cache]
 
           --tag NAME:TAG   name of the image; the default is the one that the Helm chart asks for
           --base IMAGE     build on this image, such as debian:12-slim or gcr.io/distroless/base-debian12, pulled when needed.
@@ -28,7 +29,11 @@ static final String USAGE =
           --archive FILE   write the image to FILE instead, for `docker load`, `ctr images import`, skopeo or crane; needs no Docker
           --rootfs DIR     write the image's file system to DIR instead, for chroot; needs no Docker
           --skip-jars      take deploy/target/image/lib as it is instead of running Maven
+          --no-class-cache leave out the class cache: nodes start more slowly, but the same commit gives the same bytes
         """;
+
+/// The date of every file in an archive.
+static final long FILE_SECONDS = Long.parseLong(System.getenv().getOrDefault("SOURCE_DATE_EPOCH", "0"));
 
 static final String LOCAL_BASE = "dunlin-base:local";
 static final Pattern LIBRARY = Pattern.compile("(?:=> )?(/\\S+) \\(0x");
@@ -41,6 +46,7 @@ void main(String... args) throws IOException, InterruptedException {
     Path archive = null;
     Path rootfs = null;
     boolean jars = true;
+    boolean classCache = true;
     for (int i = 1; i < args.length; i++) {
         boolean hasValue = i + 1 < args.length;
         if (args[i].equals("--tag") && hasValue) {
@@ -53,6 +59,8 @@ void main(String... args) throws IOException, InterruptedException {
             rootfs = Path.of(args[++i]);
         } else if (args[i].equals("--skip-jars")) {
             jars = false;
+        } else if (args[i].equals("--no-class-cache")) {
+            classCache = false;
         } else {
             System.out.print(USAGE);
             System.exit(args[i].equals("--help") ? 0 : 2);
@@ -70,6 +78,10 @@ void main(String... args) throws IOException, InterruptedException {
     }
     Path context = image.resolve("context");
     layOutContext(docker, image, context);
+    if (classCache) {
+        say("class cache");
+        recordClassCache(docker, context);
+    }
     if (rootfs != null) {
         say("rootfs " + rootfs);
         layOutRootfs(rootfs);
@@ -131,7 +143,7 @@ void writeArchive(Path dockerfile, Path context, Path work, String tag, Path arc
 
 /// Runs tar so that the same files give the same bytes, and every user can read them.
 void tar(Path directory, int owner, String action, Path archive, String member) throws IOException, InterruptedException {
-    run(directory, "tar", "--format=gnu", "--sort=name", "--mtime=@" + System.getenv().getOrDefault("SOURCE_DATE_EPOCH", "0"),
+    run(directory, "tar", "--format=gnu", "--sort=name", "--mtime=@" + FILE_SECONDS,
             "--mode=a+rX", "--owner=" + owner, "--group=" + owner, "--numeric-owner", action, archive.toString(), member);
 }
 
@@ -141,8 +153,39 @@ void layOutContext(Path docker, Path image, Path context) throws IOException, In
     Files.createDirectories(context.resolve("data"));
     copyTree(image.resolve("lib"), context.resolve("lib"));
     Files.writeString(context.resolve("java.options"),
-            Files.readString(docker.resolve("../../bin/lib/node.options")) + Files.readString(docker.resolve("java.options")));
+            Files.readString(docker.resolve("../../bin/lib/node.options")) + Files.readString(docker.resolve("java.options"))
+                    .replace("/opt/dunlin/lib/*", classPath(context, Path.of("/opt/dunlin/lib"))));
+    Files.createDirectories(context.resolve("cache"));
     copyTree(java(docker, image), context.resolve("jre"));
+}
+
+/// {@return the jars of the context as they are named in `folder`} The class cache needs the order in which it was recorded, and `*` has none.
+String classPath(Path context, Path folder) throws IOException {
+    return String.join(":", jars(context).stream().map(jar -> folder.resolve(jar.getFileName()).toString()).toList());
+}
+
+List<Path> jars(Path context) throws IOException {
+    try (Stream<Path> files = Files.list(context.resolve("lib"))) {
+        return files.filter(file -> file.toString().endsWith(".jar")).sorted().toList();
+    }
+}
+
+/// Records the class cache as `bin/lib/java.sh` does: without machine code, so that it runs on any CPU.
+void recordClassCache(Path docker, Path context) throws IOException, InterruptedException {
+    // The JVM accepts the jars in another folder, but not with another date.
+    for (Path jar : jars(context)) {
+        Files.setLastModifiedTime(jar, FileTime.fromMillis(FILE_SECONDS * 1000));
+    }
+    Path cache = context.resolve("cache/node.aot");
+    Path log = context.resolveSibling("class-cache.log");
+    var recorder = new ProcessBuilder(context.resolve("jre/bin/java").toString(), "@" + docker.resolve("../../bin/lib/node.options"), "-XX:+UseSerialGC", "-Xmx256m",
+            "-XX:AOTCacheOutput=" + cache, "-XX:-AOTAdapterCaching", "-XX:-AOTStubCaching", "-Xlog:aot=off", "-Xlog:cds=off",
+            "-cp", classPath(context, context.resolve("lib")), "dev.dunlin.node.Main", "--warm-up");
+    if (recorder.directory(context.toFile()).redirectErrorStream(true).redirectOutput(log.toFile()).start().waitFor() != 0 || !Files.exists(cache)) {
+        System.err.println("build-image: cannot record the class cache; see " + log + ", or build with --no-class-cache");
+        System.exit(1);
+    }
+    Files.setPosixFilePermissions(cache, PosixFilePermissions.fromString("rw-r--r--"));
 }
 
 /// {@return the folder of a Java with the modules we need. It is reused when nothing has changed, because linking takes a while}
@@ -209,6 +252,7 @@ void layOutImage(Path context, Path root) throws IOException {
     copyTree(context.resolve("lib"), root.resolve("opt/dunlin/lib"));
     Files.copy(context.resolve("java.options"), root.resolve("opt/dunlin/java.options"),
             StandardCopyOption.REPLACE_EXISTING);
+    copyTree(context.resolve("cache"), root.resolve("opt/dunlin/cache"));
     copyTree(context.resolve("data"), root.resolve("data"));
 }
 

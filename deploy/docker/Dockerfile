@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-# Built by ./build-image, which lays out the context: jre/ (jlinked), lib/ (all jars) and java.options.
+# Built by ./build-image, which lays out the context: jre/ (jlinked), lib/ (all jars), cache/ (the class cache) and java.options.
 # BASE can be any image with a C library. build-image makes dunlin-base:local from this machine's own C library, without a registry.
 ARG BASE=dunlin-base:local
 FROM ${BASE}
 
 COPY jre/ /opt/java/
 COPY lib/ /opt/dunlin/lib/
+COPY cache/ /opt/dunlin/cache/
 COPY java.options /opt/dunlin/
 # An empty directory that the user owns; volumes mounted here inherit that.
 COPY --chown=10001:10001 data/ /data/
