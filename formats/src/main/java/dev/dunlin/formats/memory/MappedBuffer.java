@@ -15,6 +15,9 @@ public final class MappedBuffer extends UnpooledUnsafeDirectByteBuf {
     /// A little less than the JDK allows for a `ByteBuffer`.
     private static final int BYTES_MAX = Integer.MAX_VALUE - 4095;
 
+    /// Beyond this a buffer prefers huge pages, because page faults take longer than filling it.
+    private static final int SMALL_PAGES_BYTES = 2 << 20;
+
     private final NativeRegion region;
 
     private MappedBuffer(NativeRegion region) {
@@ -27,7 +30,12 @@ public final class MappedBuffer extends UnpooledUnsafeDirectByteBuf {
 
     /// {@return an empty buffer for `bytes` bytes}
     public static ByteBuf allocate(int bytes) {
-        return new MappedBuffer(NativeRegion.reserve(bytes)).clear();
+        NativeRegion region = NativeRegion.reserve(bytes);
+        if (bytes > SMALL_PAGES_BYTES) {
+            region.preferHugePages(
+                    region.address() + SMALL_PAGES_BYTES, bytes - SMALL_PAGES_BYTES, true);
+        }
+        return new MappedBuffer(region).clear();
     }
 
     /// {@return an empty buffer that is as long as a buffer can be}

@@ -26,7 +26,7 @@ import java.nio.file.Path;
 public final class DumpPayload {
     private static final int VERSION_BYTES = 2;
 
-    static final int FOOTER_BYTES = VERSION_BYTES + Crc64.BYTES;
+    public static final int FOOTER_BYTES = VERSION_BYTES + Crc64.BYTES;
     private static final VarHandle I64 =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -39,10 +39,10 @@ public final class DumpPayload {
         out.writeLongLE(Crc64.update(Crc64.START, out, start, out.writerIndex() - start));
     }
 
-    /// Same, for a payload that fills the buffer and has the checksum `crc` so far.
-    public static void sealSummed(ByteBuf out, long crc) {
+    /// Same, for a payload that begins with the byte `type` and has the checksum `crc` so far.
+    public static void sealSummed(ByteBuf out, int type, long crc) {
         int end = out.writerIndex();
-        out.writeShortLE(versionOf(out.getByte(0)));
+        out.writeShortLE(versionOf(type));
         out.writeLongLE(Crc64.update(crc, out, end, VERSION_BYTES));
     }
 

@@ -52,7 +52,7 @@ public final class ClientMemory {
     private static final long STUCK_MS_MAX = 2_000;
 
     /// A longer buffer gets its pages as the request arrives. Clearing all of them at once would hold up the loop.
-    private static final int POOLED_BYTES_MAX = 16 << 20;
+    private static final int POOLED_BYTES_MAX = 4 << 20;
 
     /// The heap is checked after so many bytes of traffic. A waiting reply of a few bytes takes some hundred of the heap.
     private static final int UNWATCHED_BYTES = 64 * 1024;

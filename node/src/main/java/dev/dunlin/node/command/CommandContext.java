@@ -119,7 +119,7 @@ public final class CommandContext {
     }
 
     /// {@return an encoder for values that are sent to clients and other nodes}
-    RdbEncoder encoder() {
+    public RdbEncoder encoder() {
         boolean compress = services().settings().get(Directives.RDB_COMPRESSION);
         RdbEncoder ready = encoder;
         if (ready == null || ready.compresses() != compress) {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 ///
 /// Thread: owned by the node's loop.
 final class KeyBatch {
-    private static final int BYTES = 128 << 10;
+    static final int BYTES = 128 << 10;
     private static final int FIRST_BYTES = 4096;
     private static final long BUDGET_NS = 1_000_000;
 
@@ -120,10 +120,13 @@ final class KeyBatch {
 
     /// {@return the entry of a key, or [CommandContext#MISSING] if there is none or it has expired}
     int find(KeyName key) {
-        int ref =
-                context.finder()
-                        .findByName(context.keyspace().database(key.database()), key.name());
+        int ref = findStored(key);
         return ref == CommandContext.MISSING || hasExpired(ref) ? CommandContext.MISSING : ref;
+    }
+
+    /// Same, but also finds a key that has expired.
+    int findStored(KeyName key) {
+        return context.finder().findByName(context.keyspace().database(key.database()), key.name());
     }
 
     /// {@return whether the key has expired, or all fields of its hash have}

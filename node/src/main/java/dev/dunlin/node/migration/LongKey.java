@@ -4,13 +4,15 @@ package dev.dunlin.node.migration;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.args.KeyName;
+import dev.dunlin.node.keyspace.ValueKind;
+import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.DataFormat;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /// The RESTORE of a long value on its way to another node. First its payload is written, a slice for each batch; then it is sent, a piece in
-/// each batch. Nothing else may be added to these batches.
+/// each batch. Nothing else may be added to these batches. In an atomic migration, a string needs no payload of its own; see [StreamedString].
 ///
 /// Thread: owned by the node's loop.
 final class LongKey {
@@ -31,6 +33,7 @@ final class LongKey {
     private final DataFormat format;
     private @Nullable SlicedDump dump;
     private @Nullable ByteBuf complete;
+    private @Nullable StreamedString streamed;
     private boolean changed;
 
     LongKey(CommandContext context, KeyName name, KeyBatch.Mode mode, DataFormat format) {
@@ -50,7 +53,7 @@ final class LongKey {
 
     /// {@return whether nothing has been sent yet}
     boolean isBeingRead() {
-        return complete == null;
+        return complete == null && streamed == null;
     }
 
     /// The value has changed while it was being read. It is read again in one turn, or it might never be complete.
@@ -60,6 +63,9 @@ final class LongKey {
 
     /// Does the next slice of the work. After any other result than [Progress#MORE], only [#close] may follow.
     Progress advance(KeyBatch batch) {
+        if (streamed != null) {
+            return streamed.advance(batch) ? Progress.SENT : Progress.MORE;
+        }
         if (complete != null) {
             batch.piece(complete);
             if (complete.isReadable()) {
@@ -71,6 +77,10 @@ final class LongKey {
         int ref = batch.find(name);
         if (ref == CommandContext.MISSING) {
             return Progress.GONE;
+        }
+        if (mode == KeyBatch.Mode.COPY && ValueKind.isString(Entry.kind(context.entry(ref)))) {
+            streamed = new StreamedString(context, name, batch, ref);
+            return Progress.MORE;
         }
         try {
             complete = read(batch, ref);

@@ -12,6 +12,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// CLUSTER MIGRATESLOTS between real nodes.
 class SlotMigrationTest {
@@ -220,6 +222,38 @@ class SlotMigrationTest {
             watcher.call("MULTI");
             assertThat(watcher.call("EXEC")).isEqualTo("*-1");
             assertThat(LongValuesTest.digests(target)).isEqualTo(digests);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"SETRANGE {b}s 0 new", "APPEND {b}s more", "SET {b}s short", "DEL {b}s"})
+    void givenALongStringUnderWay_whenItChanges_thenTheTargetServesTheNewValue(String change)
+            throws Exception {
+        nodes.addAll(
+                TestNodes.primaries(
+                        dir, options("cluster-node-timeout", "15000"), "0 8191", "8192 16383"));
+        Node source = nodes.get(0);
+        Node target = nodes.get(1);
+        TestNodes.ask(source, "SETRANGE", "{b}s", "48000000", "end");
+        TestNodes.ask(source, "PEXPIREAT", "{b}s", "9999999999999");
+        haltAt(source, "replicating");
+        move(source, target, "3300", "3300");
+        try (var writer = new RawConnection(source.port());
+                var observer = new RawConnection(target.port())) {
+            while (!observer.call("CLIENT", "LIST").matches("(?s).* qbuf=\\d{6}.*")
+                    && size(target) == 0) {
+                assertThat(state(source)).isNotEqualTo("failed");
+            }
+            assertThat(writer.send(change + "\r\n").reply()).doesNotStartWith("-");
+            String value = writer.call("DEBUG", "DIGEST-VALUE", "{b}s");
+            String expiry = writer.call("PEXPIRETIME", "{b}s");
+
+            haltAt(source, "off");
+            TestNodes.await("moved", 60, () -> state(source).equals("success"));
+
+            assertThat(observer.call("DEBUG", "DIGEST-VALUE", "{b}s")).isEqualTo(value);
+            assertThat(observer.call("PEXPIRETIME", "{b}s")).isEqualTo(expiry);
         }
     }
 

@@ -240,7 +240,7 @@ public final class SlicedDump {
         if (summed < out.writerIndex()) {
             return Phase.CHECKSUM;
         }
-        DumpPayload.sealSummed(out, crc);
+        DumpPayload.sealSummed(out, out.getByte(0), crc);
         return Phase.DONE;
     }
 }
