@@ -62,7 +62,7 @@ public final class ReplicationLog implements AutoCloseable {
     private static final int CRLF = '\r' | '\n' << 8;
 
     /// Chunks that are kept for reuse, because a new one costs a page fault for every 4 KiB. Those that are not needed are freed within seconds.
-    private static final int SPARE_CHUNKS_MAX = 256;
+    private static final int SPARE_CHUNKS_MAX = 1024;
 
     private static final int SPARE_CHUNKS_MIN = 4;
 

@@ -222,7 +222,7 @@ class ReplicationLogTest {
         drain(reader, 1_000);
         assertThat(log.memoryBytes()).isGreaterThan(100 * 256);
 
-        for (int tick = 0; tick < 40; tick++) {
+        for (int tick = 0; tick < 60; tick++) {
             log.enforceLimits(tick * 100L);
         }
 

@@ -30,7 +30,17 @@ final class AofAppender implements AutoCloseable {
     /// Most bytes written in one call, so that none of them takes long.
     private static final long WRITE_BYTES_MAX = 8L << 20;
 
+    /// So many unsynced bytes go to the disk without waiting for the sync.
+    private static final long WRITE_BACK_BYTES = 8L << 20;
+
+    /// The page cache keeps a file in pieces of up to this size. The last one is still being filled.
+    private static final long CACHE_PIECE_BYTES = 2L << 20;
+
+    /// How far back pages may still be cached, because they were not on disk at an earlier call.
+    private static final long CACHED_BYTES_MAX = 256L << 20;
+
     private Disk.OpenFile file;
+    private long writeBackPosition;
     private long syncedPosition;
     private long writtenPosition;
     private long syncedOffset;
@@ -167,6 +177,18 @@ final class AofAppender implements AutoCloseable {
         }
     }
 
+    boolean isWriteBackDue() {
+        return writtenPosition - Math.max(syncedPosition, writeBackPosition) >= WRITE_BACK_BYTES;
+    }
+
+    /// Under a heavy load, keeps the disk busy between syncs. Then a sync is short, and the same memory serves as page cache again.
+    void writeBackIfDue() {
+        if (isWriteBackDue()) {
+            writeBackPosition = writtenPosition - writtenPosition % CACHE_PIECE_BYTES;
+            file.writeBack(Math.max(0, writeBackPosition - CACHED_BYTES_MAX), writeBackPosition);
+        }
+    }
+
     /// Makes everything written so far durable.
     ///
     /// @throws IOException when the sync failed
@@ -214,6 +236,7 @@ final class AofAppender implements AutoCloseable {
         }
         Disk.OpenFile before = file;
         file = next;
+        writeBackPosition = 0;
         syncedPosition = 0;
         writtenPosition = 0;
         return before;

@@ -171,13 +171,14 @@ final class AofWriter implements AutoCloseable {
             if (tookNs > SLOW_WRITE_NS) {
                 avoidUntilNs = startNs + tookNs + Math.min(AVOID_NS_MAX, AVOID_FACTOR * tookNs);
             }
-            wake = failure != null || !before;
+            wake = failure != null || !before || (awaitsSync() && appender.isWriteBackDue());
             progress = observe(false);
         } finally {
             busy.set(false);
         }
         if (wake) {
-            // The thread is sleeping without a timeout, and must now schedule a sync or a retry.
+            // The thread is sleeping without a timeout, and must now schedule a sync or a retry, or
+            // start the disk.
             hand(new Item.Wake());
         }
         return true;
@@ -366,6 +367,8 @@ final class AofWriter implements AutoCloseable {
             } else if (isSyncDue()) {
                 tell(true);
                 appender.sync();
+            } else if (awaitsSync()) {
+                appender.writeBackIfDue();
             }
             files.settle();
             recovered();

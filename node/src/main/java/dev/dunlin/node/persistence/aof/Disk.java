@@ -24,6 +24,9 @@ public interface Disk {
 
         void truncate(long size) throws IOException;
 
+        /// Advises the system to start writing a range to the disk, and not to keep it in memory. This makes nothing durable.
+        default void writeBack(long from, long to) {}
+
         /// Makes everything written so far durable.
         void sync() throws IOException;
 

@@ -24,7 +24,7 @@ public final class SystemDisk implements Disk {
         if (empty) {
             channel.truncate(0);
         }
-        return new ChannelFile(channel);
+        return new ChannelFile(channel, new PageCache(file));
     }
 
     @Override
@@ -86,7 +86,7 @@ public final class SystemDisk implements Disk {
         }
     }
 
-    private record ChannelFile(FileChannel channel) implements OpenFile {
+    private record ChannelFile(FileChannel channel, PageCache cache) implements OpenFile {
         @Override
         public long size() throws IOException {
             return channel.size();
@@ -109,6 +109,11 @@ public final class SystemDisk implements Disk {
         }
 
         @Override
+        public void writeBack(long from, long to) {
+            cache.release(from, to);
+        }
+
+        @Override
         public void sync() throws IOException {
             // This also makes the size of the file durable, only not its timestamps.
             channel.force(false);
@@ -116,6 +121,7 @@ public final class SystemDisk implements Disk {
 
         @Override
         public void close() throws IOException {
+            cache.close();
             channel.close();
         }
     }

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.persistence.aof;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AofAppenderTest {
+    private static final int MIB = 1 << 20;
+
+    @Test
+    void givenMuchThatIsNotSynced_whenItIsWrittenBack_thenTheFileIsWholeAndNothingCountsAsSynced(
+            @TempDir Path dir) throws Exception {
+        Path file = dir.resolve("incr.aof");
+        var data = new byte[23 * MIB];
+        new SplittableRandom(1).nextBytes(data);
+
+        try (var appender = new AofAppender(new SystemDisk().open(file, true), 0, 0)) {
+            for (int mib = 1; mib <= 23; mib++) {
+                appender.add(
+                        AofBatch.of(
+                                List.of(Unpooled.wrappedBuffer(data, (mib - 1) * MIB, MIB)), mib));
+                appender.write();
+                assertThat(appender.isWriteBackDue()).as("at %d MiB", mib).isEqualTo(mib % 8 == 0);
+                appender.writeBackIfDue();
+            }
+            assertThat(appender.syncedOffset()).isZero();
+            appender.sync();
+            assertThat(appender.syncedOffset()).isEqualTo(23);
+        }
+
+        assertThat(Arrays.mismatch(Files.readAllBytes(file), data)).isEqualTo(-1);
+    }
+}
