@@ -17,9 +17,22 @@ import java.util.stream.Stream;
 public record ProcessCpu(Map<Long, Long> nanosByThread) {
     /// {@return the current times; empty when the process is gone}
     public static ProcessCpu of(long pid) throws IOException {
+        return of(pid, "");
+    }
+
+    /// {@return the same for the JIT compilers of a JVM; empty for another program}
+    public static ProcessCpu ofCompilers(long pid) throws IOException {
+        return of(pid, " CompilerThre");
+    }
+
+    private static ProcessCpu of(long pid, String namePart) throws IOException {
         Map<Long, Long> nanos = new HashMap<>();
         for (Path thread : threads(pid)) {
             try {
+                if (!namePart.isEmpty()
+                        && !Files.readString(thread.resolve("comm")).contains(namePart)) {
+                    continue;
+                }
                 String line = Files.readString(thread.resolve("schedstat"));
                 nanos.put(
                         Long.parseLong(thread.getFileName().toString()),

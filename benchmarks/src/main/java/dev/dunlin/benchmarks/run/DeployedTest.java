@@ -142,7 +142,7 @@ public final class DeployedTest {
 
     /// Fills the cache, and sets `maxmemory` to what it uses then.
     private void limitMemory(ServerProcess primary) throws IOException {
-        primary.control().ask("FLUSHALL", "SYNC");
+        primary.flush();
         long room = Math.max(1, effort.keys() / MIXED_ROOM_PART);
         try (var generator =
                 primary.connect(new Workload(Command.SET, 16, CLIENTS, MIXED_VALUE_BYTES, room))) {

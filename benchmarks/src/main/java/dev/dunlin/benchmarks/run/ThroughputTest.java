@@ -6,6 +6,7 @@ import dev.dunlin.benchmarks.load.LoadResult;
 import dev.dunlin.benchmarks.load.SteadyLoad;
 import dev.dunlin.benchmarks.load.Workload;
 import dev.dunlin.benchmarks.os.Pinning;
+import dev.dunlin.benchmarks.os.ProcessCpu;
 import dev.dunlin.benchmarks.server.ServerProcess;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,6 +29,9 @@ public final class ThroughputTest {
 
     /// Less gain than this from one warm-up to the next is noise.
     private static final double STEADY_SHARE = 0.03;
+
+    /// While the JIT compilers take more of a core than this, a JVM is not warm.
+    private static final double COMPILING_SHARE = 0.04;
 
     private final List<ServerProcess> servers;
     private final Set<ServerProcess> waitingForAof;
@@ -61,11 +65,17 @@ public final class ThroughputTest {
         return rounds(workload, server -> sample(server, workload, SETTLE));
     }
 
-    /// {@return the same for requests at a fixed rate: a thousand a second from each client} The servers must be warm.
+    /// {@return the same for requests at a fixed rate: a thousand a second from each client}
     ThroughputResult runAtFixedRate(Workload workload) throws IOException {
         for (ServerProcess server : servers) {
             prepare(server, workload);
-            sampleAtFixedRate(server, workload);
+            for (int i = 0; i < WARM_UPS_MAX; i++) {
+                ProcessCpu compilers = ProcessCpu.ofCompilers(server.pid());
+                sampleAtFixedRate(server, workload);
+                if (!isCompiling(server, compilers, effort.measured())) {
+                    break;
+                }
+            }
         }
         return rounds(workload, server -> sampleAtFixedRate(server, workload));
     }
@@ -97,17 +107,25 @@ public final class ThroughputTest {
         return new ThroughputResult(workload, results, tried - rounds.size());
     }
 
-    /// Repeats until the server gets no faster: a JVM compiles hot code while it runs,
-    /// which takes a while on a core that is busy.
+    /// Repeats until the server gets no faster and has compiled its hot code, which takes a while on a core that is busy.
     private void warmUp(ServerProcess server, Workload workload) throws IOException {
         double before = 0;
         for (int i = 0; i < WARM_UPS_MAX; i++) {
+            ProcessCpu compilers = ProcessCpu.ofCompilers(server.pid());
             double rate = sample(server, workload, effort.warmUp()).operationsPerSecond();
-            if (rate < before * (1 + STEADY_SHARE)) {
+            boolean compiling =
+                    isCompiling(server, compilers, effort.warmUp().plus(effort.measured()));
+            if (!compiling && rate < before * (1 + STEADY_SHARE)) {
                 return;
             }
             before = rate;
         }
+    }
+
+    private static boolean isCompiling(ServerProcess server, ProcessCpu before, Duration load)
+            throws IOException {
+        return ProcessCpu.ofCompilers(server.pid()).nanosSince(before)
+                > COMPILING_SHARE * load.toNanos();
     }
 
     /// {@return one sample per server, in the servers' order whatever order they were measured in}

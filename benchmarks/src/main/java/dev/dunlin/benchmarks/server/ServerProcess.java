@@ -199,6 +199,18 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
+    /// Deletes all keys, and waits until their memory is free.
+    public void flush() throws IOException {
+        control.ask("FLUSHALL", "SYNC");
+        long deadline = System.nanoTime() + START_MAX.toNanos();
+        while (!control.info("memory", "lazyfree_pending_objects").equals("0")) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new IOException(name() + " does not free the deleted keys");
+            }
+            LockSupport.parkNanos(10_000_000);
+        }
+    }
+
     /// Sends SIGKILL to the process that serves.
     public void kill() {
         ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
