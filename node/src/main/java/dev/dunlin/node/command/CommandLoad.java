@@ -109,12 +109,20 @@ final class CommandLoad {
     }
 
     /// Counts a command that was timed alone.
-    void add(Client client, Command command, Args args, long spentNs, long replyBytes) {
+    ///
+    /// @param complete false when it will run again
+    void add(
+            Client client,
+            Command command,
+            Args args,
+            boolean complete,
+            long spentNs,
+            long replyBytes) {
         if (!(countsSlots || countsKeys()) || client.isScript() || command.isExec()) {
             return;
         }
         int slot = slotOf(command, args);
-        long requestBytes = CommandLogs.requestBytes(args);
+        long requestBytes = complete ? CommandLogs.requestBytes(args) : 0;
         if (countsSlots && slot != NO_SLOT) {
             slotCounters.add(slot, spentNs, requestBytes, replyBytes);
         }

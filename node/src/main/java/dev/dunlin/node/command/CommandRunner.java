@@ -443,7 +443,16 @@ public final class CommandRunner {
             if (client.tracker() != null) {
                 ctx.listeners().track(command, args);
             }
-            timing.ended(client, command, args, alone, startNs, reply, mark, ctx.unixMs());
+            timing.ended(
+                    client,
+                    command,
+                    args,
+                    alone,
+                    !waitsForRoom,
+                    startNs,
+                    reply,
+                    mark,
+                    ctx.unixMs());
             if (!again && !ctx.monitors().isEmpty()) {
                 ctx.monitors().show(client, command, args, ctx.unixMs());
             }

@@ -124,6 +124,7 @@ public final class CommandTiming {
 
     /// Called when a command has ended.
     ///
+    /// @param complete false when it will run again; its bytes count only the last time
     /// @param startNs what [#starting] returned
     /// @param mark position in `reply` where its reply begins
     void ended(
@@ -131,6 +132,7 @@ public final class CommandTiming {
             Command command,
             Args args,
             boolean alone,
+            boolean complete,
             long startNs,
             ReplyWriter reply,
             long mark,
@@ -141,7 +143,7 @@ public final class CommandTiming {
         }
         // When the reply has filled a buffer, the difference is much larger than its size.
         long bytes = sent + reply.mark() - mark + args.span();
-        if (logs.mayBeLarge(bytes, args.count())) {
+        if (logs.mayBeLarge(bytes, args.count()) && complete) {
             logs.addLarge(client, command, args, sent + reply.bytesSince(mark), unixMs);
         }
         if (!sharesClock(command, alone)) {
@@ -156,7 +158,7 @@ public final class CommandTiming {
                 readSettings();
             }
             note(client, command, args, spentNs, unixMs);
-            load.add(client, command, args, spentNs, sent + reply.bytesSince(mark));
+            load.add(client, command, args, complete, spentNs, sent + reply.bytesSince(mark));
             // The command may have been one that turns counting on or off.
             load.refresh();
             return;

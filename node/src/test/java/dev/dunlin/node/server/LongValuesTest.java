@@ -148,6 +148,22 @@ class LongValuesTest {
         }
     }
 
+    @Test
+    void givenARestoreOfManySlices_whenItHasRun_thenItIsOneLargeRequest() throws Exception {
+        String payload =
+                payload(out -> {
+                    new RdbEncoder(false).length(out.writeByte(RdbType.STRING.code()), 3 << 20);
+                    out.writeZero(3 << 20);
+                });
+        try (var node = TestNodes.start(dir);
+                var c = new RawConnection(node.port())) {
+            assertThat(c.call("RESTORE", "k", "0", payload)).isEqualTo("+OK");
+
+            assertThat(c.call("COMMANDLOG", "LEN", "large-request")).isEqualTo(":1");
+            assertThat(c.call("INFO", "commandstats")).contains("cmdstat_restore:calls=1,");
+        }
+    }
+
     /// Appends a compressed string of `1 + 264 * repeats` bytes.
     private static void compressed(ByteBuf out, int repeats) {
         out.writeByte(0xc3)
