@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(600)
 class ScriptDeadlineTest {
     private static final String HALF_WRITTEN =
-            "EVAL \"redis.call('SET', 'half', 1) redis.call('SET', 'other', 1) while true do end\" 0\r\n";
+            "EVAL \"redis.call('SET', 'half', 1) redis.call('SET', 'other', 1)"
+                    + " redis.log(redis.LOG_WARNING, 'half is written') while true do end\" 0\r\n";
 
     private static final List<String> ENDLESS =
             List.of(
@@ -247,6 +248,8 @@ class ScriptDeadlineTest {
                     60,
                     () -> TestNodes.ask(replica, "GET", "before").equals("$1"));
             script.send(HALF_WRITTEN + "SAVE\r\n");
+            // A cold JVM is already busy while it compiles the script, and accepts SHUTDOWN then.
+            TestNodes.await("it has written", 60, () -> node.log().contains("half is written"));
             awaitBusy(node.port());
             assertThat(other.call("SHUTDOWN")).startsWith("-BUSY");
 
