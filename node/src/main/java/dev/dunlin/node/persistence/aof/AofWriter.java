@@ -248,6 +248,17 @@ final class AofWriter implements AutoCloseable {
     // ---- The thread ----
 
     private void run() {
+        try {
+            serve();
+            closeFiles();
+        } catch (RuntimeException | Error e) {
+            // The node ends, and must not wait for a last write that will not come.
+            end.complete("the writer has failed: " + e);
+            throw e;
+        }
+    }
+
+    private void serve() {
         List<Item> items = new ArrayList<>();
         while (!stopped) {
             items.clear();
@@ -274,6 +285,9 @@ final class AofWriter implements AutoCloseable {
                 busy.set(false);
             }
         }
+    }
+
+    private void closeFiles() {
         try {
             appender.close();
         } catch (IOException e) {

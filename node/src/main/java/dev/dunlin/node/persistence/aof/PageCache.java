@@ -17,6 +17,7 @@ final class PageCache implements AutoCloseable {
     private static final boolean LINUX = System.getProperty("os.name", "").equals("Linux");
     private static final int O_RDONLY_CLOEXEC = 0x80000;
     private static final int POSIX_FADV_DONTNEED = 4;
+    private static final int NONE = -1;
 
     private static final class Calls {
         static final CLibrary.Function OPEN = CLibrary.function("open");
@@ -24,15 +25,24 @@ final class PageCache implements AutoCloseable {
         static final CLibrary.Function CLOSE = CLibrary.function("close");
     }
 
-    private int descriptor = -1;
+    private int descriptor;
 
     PageCache(Path file) {
-        if (LINUX) {
-            byte[] text = (file + "\0").getBytes(UTF_8);
-            ByteBuf name = MappedBuffer.allocate(text.length).writeBytes(text);
-            descriptor = (int) Calls.OPEN.call(name.memoryAddress(), O_RDONLY_CLOEXEC, 0);
-            name.release();
+        descriptor = LINUX ? open(file) : NONE;
+    }
+
+    private static int open(Path file) {
+        byte[] text = (file + "\0").getBytes(UTF_8);
+        ByteBuf name;
+        try {
+            name = MappedBuffer.allocate(text.length).writeBytes(text);
+        } catch (OutOfMemoryError full) {
+            // The file works without the advice.
+            return NONE;
         }
+        int opened = (int) Calls.OPEN.call(name.memoryAddress(), O_RDONLY_CLOEXEC, 0);
+        name.release();
+        return opened;
     }
 
     /// Starts to write the dirty pages of a range to the disk, and frees the clean ones.
@@ -46,7 +56,7 @@ final class PageCache implements AutoCloseable {
     public void close() {
         if (descriptor >= 0) {
             Calls.CLOSE.call(descriptor, 0, 0);
-            descriptor = -1;
+            descriptor = NONE;
         }
     }
 }

@@ -86,6 +86,19 @@ class AofWriterTest {
     }
 
     @Test
+    void givenAJobThatEndsTheThread_whenTheWriterIsStopped_thenTheFailureIsReported()
+            throws Exception {
+        AofWriter writer = start(FsyncPolicy.EVERYSEC);
+        writer.perform(
+                (_, _) -> {
+                    throw new OutOfMemoryError("as the test wants");
+                },
+                _ -> {});
+
+        assertThat(writer.stop().get()).contains("as the test wants");
+    }
+
+    @Test
     void givenWritesOfBothKinds_whenMixed_thenTheyAreInOrder() throws Exception {
         try (AofWriter writer = start(FsyncPolicy.EVERYSEC)) {
             var random = new SplittableRandom(7);
