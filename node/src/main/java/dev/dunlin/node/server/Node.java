@@ -42,6 +42,9 @@ public final class Node implements AutoCloseable {
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
+    /// Whether [#close] has closed the parts. A duty would then open a link or a file again. On the loop.
+    private boolean partsClosed;
+
     private Node(
             Settings settings,
             Runnable stop,
@@ -93,7 +96,9 @@ public final class Node implements AutoCloseable {
         Duties duties = new NodeDuties(parts).create();
         parts.loop.everyTick(() -> {
             parts.loop.turn();
-            duties.run();
+            if (!partsClosed) {
+                duties.run();
+            }
         });
         if (parts.hasData) {
             parts.loop.submit(() -> {
@@ -235,6 +240,7 @@ public final class Node implements AutoCloseable {
                 new AtomicReference<>(CompletableFuture.completedFuture("it could not be closed"));
         var keepIncarnation = new AtomicReference<Runnable>(() -> {});
         parts.loop.callAll(
+                () -> partsClosed = true,
                 parts.clients::close,
                 parts.primaryPort::close,
                 parts.slotMigrator::close,

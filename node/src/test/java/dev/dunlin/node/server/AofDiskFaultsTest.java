@@ -74,6 +74,30 @@ class AofDiskFaultsTest {
         assertKept("last");
     }
 
+    /// It would acknowledge writes that its closed file never gets.
+    @Test
+    void givenAReplicaThatCloses_whenItsLastWriteIsSlow_thenItDoesNotFollowAgain()
+            throws Exception {
+        try (Node primary =
+                TestNodes.start(dir.resolve("other"), "repl-diskless-sync-delay", "0")) {
+            Node replica = start("everysec");
+            ask(replica, "REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
+            TestNodes.await("it follows", 20, () -> TestNodes.isSynced(replica));
+            TestNodes.awaitRewritten(replica);
+            disk.syncMayEnd = new CountDownLatch(1);
+            var closed = CompletableFuture.runAsync(replica::close, Thread.ofPlatform()::start);
+
+            // A replica tries to connect once a second.
+            assertThat(closed.copy())
+                    .failsWithin(Duration.ofMillis(2500))
+                    .withThrowableOfType(TimeoutException.class);
+            disk.syncMayEnd.countDown();
+            closed.get(20, TimeUnit.SECONDS);
+
+            assertThat(ask(primary, "INFO", "stats")).contains("sync_full:1", "sync_partial_ok:0");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"everysec", "no"})
     void givenFullDisk_whenWritten_thenRedissErrorComesAndAllThatWasTakenIsKept(String policy)
