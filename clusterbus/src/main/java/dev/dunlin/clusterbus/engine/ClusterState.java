@@ -24,7 +24,6 @@ final class ClusterState {
 
     private final Core core;
     private ClusterHealth health = ClusterHealth.STARTING;
-    private boolean anyRecovers;
     private long minorityAtMs = Long.MIN_VALUE / 2;
 
     ClusterState(Core core) {
@@ -43,7 +42,7 @@ final class ClusterState {
     /// wait for the lease.
     void evaluateIfNeeded(boolean leaseAwaited) {
         if (core.stateStale
-                || (core.isFullStep() && (!health.ok() || leaseAwaited || anyRecovers))) {
+                || (core.isFullStep() && (!health.ok() || leaseAwaited || core.othersRecover))) {
             core.stateStale = false;
             evaluate(leaseAwaited);
         }
@@ -105,14 +104,14 @@ final class ClusterState {
         int pfail = 0;
         int fail = 0;
         int size = 0;
-        anyRecovers = false;
+        core.othersRecover = false;
         for (Node node : core.table.nodes()) {
             int slots = node.slotCount();
             if (slots == 0) {
                 continue;
             }
             assigned += slots;
-            anyRecovers |= node.recoveringSinceMs != 0;
+            core.othersRecover |= node.recoveringSinceMs != 0;
             if (node.isFailed() || cannotServe(node)) {
                 fail += slots;
             } else if (node.isSuspected()) {

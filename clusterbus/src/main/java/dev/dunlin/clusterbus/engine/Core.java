@@ -31,6 +31,9 @@ final class Core {
     /// Whether the cluster state has to be recomputed at the end of this step.
     boolean stateStale = true;
 
+    /// Whether another primary may be in its [Recovery]. The cluster state then changes with time alone.
+    boolean othersRecover;
+
     /// Whether this is a primary that has restarted or lost its term, and must not serve yet; see [Recovery].
     boolean recovering;
 
@@ -64,8 +67,8 @@ final class Core {
         return ticking || !isLarge();
     }
 
-    /// Call this when a link has opened or closed. A large cluster shows that with a later view.
-    void linkChanged() {
+    /// Call this after a change that routing does not depend on, as when a link has opened. A large cluster shows it with a later view.
+    void detailChanged() {
         if (!isLarge()) {
             outbox.changed();
         }

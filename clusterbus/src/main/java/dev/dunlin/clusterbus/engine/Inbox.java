@@ -245,7 +245,8 @@ final class Inbox {
         if (recovering != (sender.recoveringSinceMs != 0)) {
             sender.recoveringSinceMs = recovering ? core.nowMs : 0;
             sender.nominatedUs = false;
-            core.topologyChanged();
+            core.othersRecover = true;
+            core.detailChanged();
         }
     }
 

@@ -72,7 +72,7 @@ final class Links {
         node.outbound = trial;
         node.refusedConnects = 0;
         node.touch();
-        core.linkChanged();
+        core.detailChanged();
     }
 
     /// We try to reach a failed node less often, so that many of them cost little.
@@ -105,7 +105,7 @@ final class Links {
         if (outstandingMs != 0) {
             node.pingSentMs = outstandingMs;
         }
-        core.linkChanged();
+        core.detailChanged();
         node.touch();
     }
 
@@ -137,7 +137,7 @@ final class Links {
             return;
         }
         link.node.linksEndedByPeer = byPeer;
-        core.linkChanged();
+        core.detailChanged();
     }
 
     /// Binds an inbound link to the node that sends on it. A node has only one, so an older one is
@@ -182,7 +182,7 @@ final class Links {
             link.node.linksEndedByPeer = false;
         }
         core.outbox.disconnect(link.id);
-        core.linkChanged();
+        core.detailChanged();
     }
 
     private static void detach(Link link) {

@@ -84,6 +84,12 @@ final class Recovery {
             }
             return;
         }
+        if (core.isFullStep()) {
+            compareWithPeers();
+        }
+    }
+
+    private void compareWithPeers() {
         Node newest = null;
         Node awaited = null;
         List<Node> members = peers();

@@ -55,7 +55,8 @@ final class ReplicaMigration {
         if (primary == null
                 || !core.config.allowReplicaMigration()
                 || !state.ok()
-                || core.records.mine() != null) {
+                || core.records.mine() != null
+                || primary.workingReplicas() <= Math.max(1, core.config.migrationBarrier())) {
             return null;
         }
         int most = 0;
@@ -71,10 +72,7 @@ final class ReplicaMigration {
                 orphan = node;
             }
         }
-        if (orphan == null
-                || most < 2
-                || primary.workingReplicas() != most
-                || primary.workingReplicas() <= core.config.migrationBarrier()) {
+        if (orphan == null || primary.workingReplicas() != most) {
             return null;
         }
         for (Node node : core.table.nodes()) {

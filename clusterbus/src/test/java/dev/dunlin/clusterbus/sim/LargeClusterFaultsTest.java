@@ -36,6 +36,24 @@ class LargeClusterFaultsTest {
     }
 
     @Test
+    void givenARestartedPrimaryThatWaitsForItsReplica_whenThatAnswers_thenItsSlotsAreServedAgain() {
+        SimNode replica = cluster.node(PRIMARIES);
+        SimNode other = cluster.node(1);
+        cluster.runFor(TIMEOUT_MS);
+        cluster.freeze(replica);
+        cluster.kill(cluster.node(0));
+        cluster.restart(cluster.node(0));
+
+        cluster.runFor(TIMEOUT_MS + 1_000);
+        assertThat(cluster.serving(0)).isNull();
+        assertThat(other.view().health().slotsFail()).isEqualTo(cluster.node(0).slots().count());
+        cluster.thaw(replica);
+
+        cluster.runUntilAllAgree(5 * TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        cluster.runUntil(() -> other.view().health().slotsFail() == 0, 1, TimeUnit.SECONDS);
+    }
+
+    @Test
     void givenAReplicaThatWasDownWhenItsPrimaryFailed_whenItReturns_thenItLearnsOfTheFailure() {
         SimNode replica = cluster.node(PRIMARIES);
         cluster.runFor(TIMEOUT_MS);
