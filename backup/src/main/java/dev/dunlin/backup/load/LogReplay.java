@@ -34,7 +34,8 @@ final class LogReplay {
         String name = CommandText.name(command);
         try {
             switch (name) {
-                case "PING", "REPLCONF", "PUBLISH", "SPUBLISH" -> {}
+                // An earlier release logged STOREDCONFIG, after the libraries that it had changed.
+                case "PING", "REPLCONF", "PUBLISH", "SPUBLISH", "STOREDCONFIG" -> {}
                 case "SELECT" -> select(Integer.parseUnsignedInt(CommandText.word(command, 1)));
                 default -> {
                     pass.tally().commands().increment();

@@ -98,6 +98,14 @@ class ImportTest {
     }
 
     @Test
+    void givenAFileOfAnEarlierReleaseWithStoredConfig_whenImported_thenThatCommandIsLeftOut()
+            throws IOException {
+        Path file = log("SET a 1", "STOREDCONFIG APPLY text", "SET b 2");
+
+        assertThat(target.clusterctl(0, "import", file)).contains("Wrote 2 commands from");
+    }
+
+    @Test
     void givenTheDataOfRedis88_whenImportedAndImportedBack_thenItIsTheSame() throws Exception {
         TestServers source = open.add(TestServers.ofNewestRedis(temp));
         TestServers back = open.add(TestServers.ofNewestRedis(temp));

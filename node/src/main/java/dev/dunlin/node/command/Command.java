@@ -311,6 +311,11 @@ public final class Command {
         return concernsKeys;
     }
 
+    /// {@return whether it is a data command} Only those are logged, as they came or in another form.
+    boolean isLogged() {
+        return has(Flag.WRITE) || has(Flag.MAY_REPLICATE);
+    }
+
     /// {@return whether the command may read or change the data set, also without naming a key}
     public boolean showsData() {
         return concernsKeys

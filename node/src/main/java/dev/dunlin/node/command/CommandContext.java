@@ -74,7 +74,7 @@ public final class CommandContext {
     private Database database;
     private long unixMs;
 
-    /// Changes since the node's start. A command that has raised this number is logged.
+    /// Changes since the node's start. A data command that has raised this number is logged.
     private long dirty;
 
     /// Whether the running command is one that changes data.

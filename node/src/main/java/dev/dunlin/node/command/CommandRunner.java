@@ -43,6 +43,10 @@ public final class CommandRunner {
             RespError.of(
                     "ERR the messages of this transaction or script exceed the memory for buffers; publish fewer at once, or raise DUNLIN_DIRECT");
 
+    /// An earlier release logged this command after the libraries that it had changed. It is skipped in files and streams, because
+    /// each node gets its stored configuration directly, and may have a newer one.
+    private static final String LOGGED_BY_MISTAKE = "storedconfig";
+
     private static final Set<String> END_A_WAIT =
             Set.of("MOVED", "CROSSSLOT", "CLUSTERDOWN", "NOPERM");
 
@@ -177,6 +181,10 @@ public final class CommandRunner {
         if (command == null) {
             refusal = unknownCommand(args);
         } else if (command.isContainer() && args.count() > 1) {
+            if (client.fromPrimary() && command.name().equals(LOGGED_BY_MISTAKE)) {
+                failure = null;
+                return true;
+            }
             Command subcommand = command.subcommand(args);
             if (subcommand == null) {
                 refusal =
@@ -460,7 +468,7 @@ public final class CommandRunner {
             // The data has changed, even if an observer fails.
             ranMessage = listening && effects.isMessage();
             if (listening) {
-                log(client, args, ctx.dirty() != dirtyBefore);
+                log(client, command, args, ctx.dirty() != dirtyBefore);
             }
             if (ranMessage && !inTransaction) {
                 log.appendMessage(args);
@@ -632,9 +640,19 @@ public final class CommandRunner {
         }
     }
 
-    private void log(Client client, Args args, boolean changed) {
+    /// Logs changes that the node has made by itself as one unit, and counts them. Not allowed in a transaction or script.
+    public void logOwnChanges(List<byte[][]> commands) {
+        Invariant.check(!inTransaction, "the node has changed data during a transaction");
+        ctx.countChanges(commands.size());
+        if (log.isActive()) {
+            commands.forEach(command -> unit.add(0, command));
+            unit.end();
+        }
+    }
+
+    private void log(Client client, Command command, Args args, boolean changed) {
         Effects effects = ctx.effects();
-        boolean itself = changed && !effects.isReplaced();
+        boolean itself = changed && command.isLogged() && !effects.isReplaced();
         int database = client.database();
         if (!effects.isEmpty()) {
             effects.writeTo(unit, log, effects.separate() && !inTransaction, database, loggedArgs);

@@ -521,14 +521,7 @@ final class NodeParts {
         }
         libraries.compare(keyspace.libraries());
         if (policy.mayChangeByItself() && runner.logIsComplete()) {
-            libraries.write(
-                    keyspace.libraries(),
-                    command -> {
-                        context.countChanges(1);
-                        if (writeLog.isActive()) {
-                            writeLog.append(0, command);
-                        }
-                    });
+            runner.logOwnChanges(libraries.write(keyspace.libraries()));
         }
     }
 

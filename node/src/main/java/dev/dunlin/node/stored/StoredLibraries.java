@@ -4,11 +4,12 @@ package dev.dunlin.node.stored;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.node.keyspace.FunctionLibraries;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /// Puts the function libraries of the stored configuration into the data set.
 ///
@@ -51,26 +52,28 @@ public final class StoredLibraries {
 
     /// Makes the waiting changes. Call it only on a primary that may change its data.
     ///
-    /// @param log gets the command for each change
-    public void write(FunctionLibraries libraries, Consumer<byte[][]> log) {
+    /// @return the commands that make the same changes, for the log
+    public List<byte[][]> write(FunctionLibraries libraries) {
         compare(libraries);
+        List<byte[][]> commands = new ArrayList<>();
         // Deletions come first, because another library may take over the names of their functions.
         waiting.forEach((name, code) -> {
             if (code.isEmpty()) {
                 libraries.remove(name);
-                log.accept(new byte[][] {bytes("FUNCTION"), bytes("DELETE"), bytes(name)});
+                commands.add(new byte[][] {bytes("FUNCTION"), bytes("DELETE"), bytes(name)});
             }
         });
         waiting.values().stream()
                 .flatMap(Optional::stream)
                 .forEach(code -> {
                     libraries.put(code);
-                    log.accept(
+                    commands.add(
                             new byte[][] {
                                 bytes("FUNCTION"), bytes("LOAD"), bytes("REPLACE"), code
                             });
                 });
         waiting.clear();
+        return commands;
     }
 
     private static byte[] bytes(String word) {

@@ -214,7 +214,7 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     /// Runs a command, given as one byte per char, in memory that is freed afterwards.
     ///
     /// @return the reply, which may be empty
-    byte[] run(Client client, List<String> words) {
+    public byte[] run(Client client, List<String> words) {
         int bytes = words.stream().mapToInt(String::length).sum();
         ByteBuf memory = PooledByteBufAllocator.DEFAULT.directBuffer(bytes + 1);
         long[] addresses = new long[words.size()];
