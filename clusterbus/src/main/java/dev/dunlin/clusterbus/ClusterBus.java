@@ -38,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -253,6 +254,21 @@ public final class ClusterBus implements AutoCloseable {
         } catch (ExecutionException impossible) {
             throw new IllegalStateException(impossible);
         }
+    }
+
+    /// Compares nodes.conf and its copy with what was saved, and saves them again if they differ.
+    ///
+    /// @param onDamage gets the name of a damaged file, on the bus loop
+    public void checkFiles(Consumer<String> onDamage) {
+        submit(() -> {
+            try {
+                if (!closed.get()) {
+                    file.check(onDamage);
+                }
+            } catch (IOException e) {
+                LOG.error("cannot check or repair nodes.conf reason=\"{}\"", e.toString());
+            }
+        });
     }
 
     /// Sends a message to subscribers on other nodes: on all of them or, when `sharded`, on those

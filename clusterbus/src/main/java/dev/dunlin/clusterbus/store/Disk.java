@@ -26,10 +26,6 @@ interface Disk {
     /// Replaces `target` with `source` atomically.
     void rename(Path source, Path target) throws IOException;
 
-    /// Creates `target` as a hard link to `file`, and replaces any file of that name. A later
-    /// rename over `file` leaves `target` as it is.
-    void link(Path file, Path target) throws IOException;
-
     /// Forces the names in `directory` to the device.
     void forceDirectory(Path directory) throws IOException;
 
@@ -73,18 +69,6 @@ interface Disk {
         @Override
         public void rename(Path source, Path target) throws IOException {
             Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
-        }
-
-        @Override
-        public void link(Path file, Path target) throws IOException {
-            Path fresh = target.resolveSibling(target.getFileName() + ".tmp");
-            Files.deleteIfExists(fresh);
-            try {
-                Files.createLink(fresh, file);
-            } catch (UnsupportedOperationException e) {
-                throw new IOException("hard links are not supported here", e);
-            }
-            Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
         }
 
         @Override

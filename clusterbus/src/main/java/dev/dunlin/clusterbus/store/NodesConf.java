@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 /// ```
 /// <id> <ip:port@busPort,[hostname][,name=value]*> <flags> <primary|-> <ping-sent> <pong-received> <epoch> <link> [slot ...]
 /// record shard=<id> promised=4 ...       one for each lossless shard; see KeptRecordText
-/// vars currentEpoch 6 lastVoteEpoch 5
+/// vars currentEpoch 6 lastVoteEpoch 5       NodesConfFile adds a checksum to this line
 /// ```
 ///
 /// It is written in the form of Redis 7.2, which Valkey 8 reads too; files of Redis 7.0 are read as

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.store;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.clusterbus.model.PersistedState;
+import dev.dunlin.clusterbus.store.NodesConfChecksum.Verdict;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -12,8 +12,9 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Objects;
-import java.util.regex.Pattern;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,12 +22,13 @@ import org.slf4j.LoggerFactory;
 /// nodes.conf on disk. It is replaced atomically, so a reader finds either the old or the new
 /// state, also after a crash.
 ///
-/// Most changes are not synced, as that takes time. A power cut may then leave the file empty or
-/// incomplete, and the node would come back with a new id. So the last synced state is kept beside
-/// it (`nodes.conf.synced`), and is read instead.
+/// Every state that is synced is written twice, with a checksum: to the file and to a copy beside it
+/// (`nodes.conf.synced`). So votes and promises survive damage to either. Most changes are not
+/// synced, as that takes time, and go only to the file. If a power cut then leaves it incomplete,
+/// the copy is read too.
 ///
-/// A short file that is not the synced one is overwritten with a single write: file systems make a
-/// rename over a file wait for its content, and each slot migration saves the file five times.
+/// A short file is overwritten with a single write: file systems make a rename over a file wait for
+/// its content, and each slot migration saves the file five times.
 ///
 /// The lock is on a separate file (`nodes.conf.lock`), because a lock on nodes.conf itself would be
 /// lost when that is replaced.
@@ -37,9 +39,6 @@ public final class NodesConfFile implements AutoCloseable {
 
     /// A cluster of ten thousand nodes has a file of 3 MB.
     private static final long BYTES_MAX = 64L * 1024 * 1024;
-
-    /// What a truncated file can start with: nothing, zeros, or a part of a node id.
-    private static final Pattern BEGINNING = Pattern.compile("[0-9a-f]{0,40}([\\x00 ]|$)");
 
     /// A write of up to this size is atomic if the process dies.
     private static final int PAGE_BYTES = 4096;
@@ -53,12 +52,10 @@ public final class NodesConfFile implements AutoCloseable {
     private final FileChannel lockChannel;
     private final FileLock lock;
 
-    /// Whether the file is on the device as it is, so that it must be kept before an unsynced one
-    /// replaces it.
-    private boolean onDevice;
+    /// What the file and the copy hold; null before this process has written them.
+    private byte @Nullable [] inFile;
 
-    /// Whether the file fits into a page, and a synced state is kept beside it.
-    private boolean mayOverwrite;
+    private byte @Nullable [] inCopy;
 
     private NodesConfFile(
             Path file, boolean tls, Disk disk, FileChannel lockChannel, FileLock lock) {
@@ -120,97 +117,134 @@ public final class NodesConfFile implements AutoCloseable {
         return file.resolveSibling(file.getFileName() + suffix);
     }
 
-    /// {@return what the file holds, or null when it is missing or empty, as it is for a new node}
+    /// Reads the file, or its copy if the file is damaged, and writes both again.
+    ///
+    /// @return the state, or null for a new node
     public @Nullable PersistedState load() throws IOException, NodesConfException {
-        if (!Files.exists(file)) {
-            // An operator who deletes the file wants a new node identity.
-            Files.deleteIfExists(synced);
-            return null;
-        }
-        if (isCutOff(file) && Files.exists(synced)) {
-            LOG.warn(
-                    "nodes.conf is incomplete after a power cut, using the last synced copy file={}",
-                    file);
-            return load(synced);
-        }
-        PersistedState state = load(file);
+        PersistedState state = Files.exists(file) ? loadFile() : loadWithoutFile();
         if (state != null) {
-            // The process may have ended before the system wrote it.
-            disk.force(file);
-            onDevice = true;
+            // The process may have ended before the system wrote the file.
+            save(state, true);
         }
         return state;
     }
 
-    /// {@return whether a power cut has left only zeros or the beginning of the file, without the
-    /// epochs at its end} A file that was edited by hand does not count as truncated; if it is
-    /// invalid, it is refused.
-    private static boolean isCutOff(Path file) throws IOException {
-        if (Files.size(file) > BYTES_MAX) {
-            return false;
-        }
-        String text = Files.readString(file, ISO_8859_1);
-        boolean complete =
-                text.endsWith("\n")
-                        && text.startsWith("vars ", text.stripTrailing().lastIndexOf('\n') + 1);
-        return !complete && BEGINNING.matcher(text).lookingAt();
-    }
-
-    private @Nullable PersistedState load(Path file) throws IOException, NodesConfException {
-        if (Files.size(file) == 0) {
-            return null;
-        }
-        if (Files.size(file) > BYTES_MAX) {
-            throw new NodesConfException(file + " is too large to be a nodes.conf");
+    private @Nullable PersistedState loadFile() throws IOException, NodesConfException {
+        byte[] content = read(file);
+        Verdict verdict = NodesConfChecksum.verify(content);
+        byte[] copy = Files.exists(synced) ? read(synced) : new byte[0];
+        Verdict ofCopy = NodesConfChecksum.verify(copy);
+        if (verdict == Verdict.CUT_OFF && ofCopy == Verdict.UNCHECKED) {
+            // The copy of an earlier release is current only if the file was not synced.
+            return instead(copy, "it is incomplete");
         }
         try {
-            return NodesConf.read(Files.readString(file, UTF_8), tls);
+            if (verdict == Verdict.DAMAGED) {
+                throw new NodesConfException(
+                        file
+                                + ": checksum mismatch; if you have edited it, remove the checksum from its last line");
+            }
+            if (verdict == Verdict.CUT_OFF && Files.exists(synced)) {
+                throw new NodesConfException(
+                        file
+                                + ": it is incomplete; delete it and "
+                                + synced
+                                + " to start a new node");
+            }
+            return content.length == 0 ? null : parse(file, content);
         } catch (NodesConfException broken) {
-            throw new NodesConfException(file + ": " + broken.getMessage());
+            if (ofCopy != Verdict.INTACT) {
+                throw broken;
+            }
+            disk.write(sibling(file, ".damaged"), content);
+            return instead(copy, String.valueOf(broken.getMessage()));
         }
     }
 
-    /// Replaces the file. With `fsync`, returns only after content and name are on the device.
+    /// As in Redis, deleting the file makes a new node. But a node of a lossless cluster keeps its id while the copy exists, because other
+    /// nodes depend on it as a member or keeper.
+    private @Nullable PersistedState loadWithoutFile() throws IOException, NodesConfException {
+        byte[] copy = Files.exists(synced) ? read(synced) : new byte[0];
+        if (NodesConfChecksum.verify(copy) == Verdict.INTACT
+                && parse(synced, copy).records().stream()
+                        .anyMatch(kept -> kept.activeRecord() != null)) {
+            return instead(copy, "it is missing; to start a new node, delete the copy too");
+        }
+        Files.deleteIfExists(synced);
+        return null;
+    }
+
+    private PersistedState instead(byte[] copy, String why) throws NodesConfException {
+        LOG.warn("cannot use nodes.conf, using its synced copy file={} reason=\"{}\"", synced, why);
+        return parse(synced, copy);
+    }
+
+    private static byte[] read(Path from) throws IOException, NodesConfException {
+        if (Files.size(from) > BYTES_MAX) {
+            throw new NodesConfException(from + " is too large to be a nodes.conf");
+        }
+        return Files.readAllBytes(from);
+    }
+
+    private PersistedState parse(Path from, byte[] content) throws NodesConfException {
+        try {
+            return NodesConf.read(new String(content, UTF_8), tls);
+        } catch (NodesConfException broken) {
+            throw new NodesConfException(from + ": " + broken.getMessage());
+        }
+    }
+
+    /// Replaces the file. With `fsync`, returns only after the file and the copy are on the device.
     ///
     /// After an `IOException` the file holds either the old or the new state, complete; the caller
     /// cannot know which.
     public void save(PersistedState state, boolean fsync) throws IOException {
-        byte[] content = NodesConf.write(state, tls).getBytes(UTF_8);
-        boolean isShort = content.length <= PAGE_BYTES;
-        if (!fsync && mayOverwrite && isShort) {
-            disk.overwrite(file, content);
+        byte[] content = NodesConfChecksum.add(NodesConf.write(state, tls));
+        if (fsync || inFile == null || inCopy == null) {
+            saveBoth(content);
             return;
         }
-        mayOverwrite = false;
-        boolean force = fsync || !keepSynced();
-        disk.write(temporary, content);
-        if (force) {
-            disk.force(temporary);
+        if (Math.max(content.length, inFile.length) <= PAGE_BYTES) {
+            disk.overwrite(file, content);
+        } else {
+            disk.write(temporary, content);
+            disk.rename(temporary, file);
         }
+        inFile = content;
+    }
+
+    private void saveBoth(byte[] content) throws IOException {
+        Path temporaryCopy = sibling(synced, ".new");
+        disk.write(temporaryCopy, content);
+        disk.write(temporary, content);
+        disk.force(temporaryCopy);
+        disk.force(temporary);
+        inFile = null;
+        disk.rename(temporaryCopy, synced);
         disk.rename(temporary, file);
-        mayOverwrite = isShort && !force;
-        onDevice = false;
-        if (force) {
-            disk.forceDirectory(directory);
-            onDevice = true;
+        disk.forceDirectory(directory);
+        inFile = content;
+        inCopy = content;
+    }
+
+    /// Compares both files with what was saved, and saves them again if one differs.
+    ///
+    /// @param onDamage gets the name of that file
+    public void check(Consumer<String> onDamage) throws IOException {
+        if (inFile == null || inCopy == null) {
+            return;
+        }
+        Path damaged = !holds(file, inFile) ? file : !holds(synced, inCopy) ? synced : null;
+        if (damaged != null) {
+            onDamage.accept(damaged.toString());
+            saveBoth(inFile);
         }
     }
 
-    /// Makes sure that there is a synced state beside the file.
-    ///
-    /// @return false when that is not possible, as for a new node, or in a file system without
-    ///     links
-    private boolean keepSynced() {
-        if (!onDevice) {
-            return Files.exists(synced);
-        }
-        try {
-            disk.link(file, synced);
-            return true;
-        } catch (IOException e) {
-            LOG.debug("cannot keep a synced copy of nodes.conf", e);
-            return false;
-        }
+    private static boolean holds(Path path, byte[] content) throws IOException {
+        return Files.exists(path)
+                && Files.size(path) == content.length
+                && Arrays.equals(Files.readAllBytes(path), content);
     }
 
     /// Gives up the lock.

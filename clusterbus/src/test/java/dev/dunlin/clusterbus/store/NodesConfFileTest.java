@@ -10,6 +10,7 @@ import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.PersistedNode;
 import dev.dunlin.clusterbus.model.PersistedState;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.clusterbus.testkit.Repetition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,13 +51,16 @@ class NodesConfFileTest {
             file.save(state(1000), false);
             file.save(state(3), false);
         }
-        assertThat(disk.steps).endsWith("rename", "overwrite");
-        assertThat(Files.readString(path())).isEqualTo(NodesConf.write(state(3), false));
+        assertThat(disk.steps).endsWith("forceDirectory", "overwrite", "overwrite");
+        assertThat(path())
+                .hasBinaryContent(NodesConfChecksum.add(NodesConf.write(state(3), false)));
+        byte[] copy = Files.readAllBytes(copy());
 
         try (var file = NodesConfFile.open(path(), false)) {
             // The process has died before it cut the file.
             Files.writeString(path(), Files.readString(path()) + "\n\n\n");
             assertThat(file.load()).isEqualTo(state(3));
+            Files.write(copy(), copy);
             Files.writeString(path(), "");
             assertThat(file.load()).isEqualTo(state(1));
         }
@@ -85,7 +89,7 @@ class NodesConfFileTest {
 
     @Test
     void givenDiskThatFailsAtAnyStep_whenSaving_thenTheFileIsOldOrNewButWhole() throws Exception {
-        for (int step = 1; step <= 4; step++) {
+        for (int step = 1; step <= 7; step++) {
             var disk = new FailingDisk();
             try (var file = NodesConfFile.open(path(), false, disk)) {
                 file.save(state(1), true);
@@ -107,10 +111,18 @@ class NodesConfFileTest {
         var disk = new FailingDisk();
         try (var file = NodesConfFile.open(path(), false, disk)) {
             file.save(state(1), true);
-            assertThat(disk.steps).containsExactly("write", "force", "rename", "forceDirectory");
+            assertThat(disk.steps)
+                    .containsExactly(
+                            "write",
+                            "write",
+                            "force",
+                            "force",
+                            "rename",
+                            "rename",
+                            "forceDirectory");
             disk.steps.clear();
             file.save(state(2), false);
-            assertThat(disk.steps).containsExactly("link", "write", "rename");
+            assertThat(disk.steps).containsExactly("overwrite");
         }
     }
 
@@ -126,9 +138,11 @@ class NodesConfFileTest {
             file.save(state(5), false);
         }
         byte[] whole = Files.readAllBytes(path());
+        byte[] copy = Files.readAllBytes(copy());
         for (int reached = 0; reached <= whole.length; reached++) {
             for (byte[] left : List.of(Arrays.copyOf(whole, reached), zerosFrom(whole, reached))) {
                 Files.write(path(), left);
+                Files.write(copy(), copy);
                 try (var file = NodesConfFile.open(path(), false)) {
                     assertThat(file.load()).isEqualTo(state(reached == whole.length ? 5 : 3));
                 }
@@ -155,8 +169,85 @@ class NodesConfFileTest {
         }
         Files.write(path(), new byte[0]);
         try (var file = NodesConfFile.open(path(), false)) {
-            assertThat(file.load()).isNull();
+            assertThat(file.load()).isEqualTo(state(7));
         }
+    }
+
+    @Test
+    void givenAnyFlippedBitInEitherFile_whenLoaded_thenTheSyncedStateIsRead() throws Exception {
+        var disk = new FailingDisk();
+        disk.forces = false;
+        try (var file = NodesConfFile.open(path(), false, disk)) {
+            file.save(state(1), true);
+            file.save(state(2), true);
+            for (Path damaged : List.of(path(), copy())) {
+                for (int bit = 0; bit < 8 * Files.size(damaged); bit += Repetition.of(19, 1)) {
+                    byte[] content = Files.readAllBytes(damaged);
+                    content[bit / 8] ^= (byte) (1 << bit % 8);
+                    Files.write(damaged, content);
+                    assertThat(file.load()).as("bit %d of %s", bit, damaged).isEqualTo(state(2));
+                    assertThat(path()).hasSameBinaryContentAs(copy());
+                }
+            }
+        }
+    }
+
+    @Test
+    void givenDamageAndNoIntactCopy_whenLoaded_thenItIsRefusedAndNothingChanges() throws Exception {
+        try (var file = NodesConfFile.open(path(), false)) {
+            file.save(state(1), true);
+            String damaged = Files.readString(path()).replace("currentEpoch 1", "currentEpoch 0");
+            Files.writeString(path(), damaged);
+            Files.writeString(copy(), damaged);
+
+            assertThatThrownBy(file::load).hasMessageContaining(path() + ": checksum mismatch");
+            assertThat(path()).hasContent(damaged);
+        }
+    }
+
+    @Test
+    void givenAFileThatWasEdited_whenLoaded_thenTheEditCounts() throws Exception {
+        try (var file = NodesConfFile.open(path(), false)) {
+            file.save(state(1), true);
+            Files.writeString(
+                    path(), Files.readString(path()).replace("currentEpoch 1", "currentEpoch 10"));
+
+            assertThat(file.load()).isEqualTo(state(10));
+        }
+    }
+
+    @Test
+    void givenFilesOfAnEarlierRelease_whenLoaded_thenTheCopyIsUsedOnlyAfterAPowerCut()
+            throws Exception {
+        try (var file = NodesConfFile.open(path(), false)) {
+            Files.writeString(copy(), NodesConf.write(state(1), false));
+            Files.writeString(path(), NodesConf.write(state(2), false));
+            assertThat(file.load()).isEqualTo(state(2));
+
+            Files.writeString(copy(), NodesConf.write(state(1), false));
+            Files.writeString(path(), "");
+            assertThat(file.load()).isEqualTo(state(1));
+        }
+    }
+
+    @Test
+    void givenARunningNode_whenEitherFileIsDeleted_thenACheckWritesItAgain() throws Exception {
+        var found = new ArrayList<String>();
+        try (var file = NodesConfFile.open(path(), false)) {
+            file.save(state(1), true);
+            file.save(state(2), false);
+            file.check(found::add);
+            for (Path deleted : List.of(copy(), path())) {
+                Files.delete(deleted);
+                file.check(found::add);
+            }
+            assertThat(found).containsExactly(copy().toString(), path().toString());
+            assertThat(file.load()).isEqualTo(state(2));
+        }
+    }
+
+    private Path copy() {
+        return directory.resolve("nodes.conf.synced");
     }
 
     private Path path() {
@@ -185,6 +276,7 @@ class NodesConfFileTest {
         private final Disk real = new Disk.Real();
         private final List<String> steps = new ArrayList<>();
         private int failAt;
+        private boolean forces = true;
 
         private void step(String name) throws IOException {
             steps.add(name);
@@ -209,7 +301,9 @@ class NodesConfFileTest {
         @Override
         public void force(Path file) throws IOException {
             step("force");
-            real.force(file);
+            if (forces) {
+                real.force(file);
+            }
         }
 
         @Override
@@ -219,15 +313,11 @@ class NodesConfFileTest {
         }
 
         @Override
-        public void link(Path file, Path target) throws IOException {
-            step("link");
-            real.link(file, target);
-        }
-
-        @Override
         public void forceDirectory(Path directory) throws IOException {
             step("forceDirectory");
-            real.forceDirectory(directory);
+            if (forces) {
+                real.forceDirectory(directory);
+            }
         }
     }
 }
