@@ -3,7 +3,7 @@ package dev.dunlin.formats.aof;
 
 import java.io.IOException;
 
-/// A file of commands contains something that is not a command. That is damage, and not just the trace of an interrupted write.
+/// A file of commands contains something that is not a command, or does not match its checksums. That is damage, and not just the trace of an interrupted write.
 public final class AofFormatException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -3,6 +3,7 @@ package dev.dunlin.formats.aof;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Which files make up the append-only file, and in which order: the manifest of Redis 7.
@@ -19,7 +20,16 @@ public record AofManifest(@Nullable AofFile base, List<AofFile> history, List<Ao
     ///
     /// @param name within the directory
     /// @param sequence from 1 on, counted separately for bases and increments
-    public record AofFile(String name, long sequence) {}
+    /// @param sum of a file that is not written any more; null if it is not known
+    public record AofFile(String name, long sequence, @Nullable FileSum sum) {
+        public AofFile(String name, long sequence) {
+            this(name, sequence, null);
+        }
+
+        public AofFile withSum(@Nullable FileSum known) {
+            return new AofFile(name, sequence, known);
+        }
+    }
 
     /// No file at all.
     public static final AofManifest EMPTY = new AofManifest(null, List.of(), List.of());
@@ -60,6 +70,16 @@ public record AofManifest(@Nullable AofFile base, List<AofFile> history, List<Ao
         return new AofFile(prefix + "." + sequence + ".base." + (rdb ? "rdb" : "aof"), sequence);
     }
 
+    /// {@return a manifest in which the base or increment `file` has this sum}
+    public AofManifest withSum(AofFile file, @Nullable FileSum sum) {
+        UnaryOperator<AofFile> change =
+                each -> each.name().equals(file.name()) ? each.withSum(sum) : each;
+        return new AofManifest(
+                base == null ? null : change.apply(base),
+                history,
+                increments.stream().map(change).toList());
+    }
+
     /// {@return a manifest with one more increment, to which new writes go}
     public AofManifest withIncrement(AofFile increment) {
         List<AofFile> more = new ArrayList<>(increments);
@@ -78,6 +98,7 @@ public record AofManifest(@Nullable AofFile base, List<AofFile> history, List<Ao
         // Same order as in Redis: files that became history last come first.
         old.addAll(increments.subList(0, cut).reversed());
         old.addAll(history);
+        old.replaceAll(file -> file.withSum(null));
         return new AofManifest(newBase, old, increments.subList(cut, increments.size()));
     }
 

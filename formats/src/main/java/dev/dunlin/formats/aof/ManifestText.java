@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.dunlin.formats.aof.AofManifest.AofFile;
 import dev.dunlin.formats.codec.ConfigWords;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -13,7 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The manifest as text, a line for each file: `file appendonly.aof.1.incr.aof seq 1 type i`.
 ///
-/// Reading is exactly as strict as in Redis. If only one of the two accepted a manifest, its owner could not switch to the other.
+/// A file that is not written any more has its [FileSum] in two more fields: `bytes 1024 crc32c 1a2b3c4d`. Such a manifest begins with
+/// `# checksum <crc32c of the other lines>`. Redis ignores all three. Without that line the two fields do not count, so a person who edits
+/// the files deletes it.
+///
+/// Otherwise reading is exactly as strict as in Redis. If only one of the two accepted a manifest, its owner could not switch to the other.
 public final class ManifestText {
     private static final String INVALID = "Invalid AOF manifest file format";
 
@@ -24,6 +29,7 @@ public final class ManifestText {
     public static final int FILE_BYTES_MAX = 16 << 20;
 
     private static final int WORDS_MIN = 6;
+    private static final String CHECKSUM = "# checksum ";
 
     private ManifestText() {}
 
@@ -35,7 +41,15 @@ public final class ManifestText {
         }
         manifest.history().forEach(file -> line(text, file, 'h'));
         manifest.increments().forEach(file -> line(text, file, 'i'));
+        if (manifest.toLoad().stream().anyMatch(file -> file.sum() != null)) {
+            text.insert(0, checksumLine(text.toString()));
+        }
         return text.toString().getBytes(ISO_8859_1);
+    }
+
+    private static String checksumLine(String rest) {
+        int crc = FileSum.of(rest.getBytes(ISO_8859_1)).crc32c();
+        return CHECKSUM + HexFormat.of().toHexDigits(crc) + "\n";
     }
 
     private static void line(StringBuilder text, AofFile file, char type) {
@@ -44,8 +58,12 @@ public final class ManifestText {
                 .append(" seq ")
                 .append(file.sequence())
                 .append(" type ")
-                .append(type)
-                .append('\n');
+                .append(type);
+        if (file.sum() instanceof FileSum(long bytes, int crc)) {
+            text.append(" bytes ").append(bytes);
+            text.append(" crc32c ").append(HexFormat.of().toHexDigits(crc));
+        }
+        text.append('\n');
     }
 
     private static String quoted(String name) {
@@ -59,7 +77,7 @@ public final class ManifestText {
 
     /// Reads a manifest.
     ///
-    /// @throws ManifestException in all cases in which Redis refuses to start
+    /// @throws ManifestException in all cases in which Redis refuses to start, and when its checksum does not match
     public static AofManifest parse(byte[] bytes) throws ManifestException {
         return new Reading(new String(bytes, ISO_8859_1)).read();
     }
@@ -80,6 +98,13 @@ public final class ManifestText {
         AofManifest read() throws ManifestException {
             if (text.isEmpty()) {
                 throw new ManifestException(0, "", "Found an empty AOF manifest");
+            }
+            if (text.startsWith(CHECKSUM)
+                    && !text.startsWith(checksumLine(text.substring(text.indexOf('\n') + 1)))) {
+                throw new ManifestException(
+                        0,
+                        "",
+                        "The AOF manifest does not match its checksum; if you have edited it, delete its first line");
             }
             int at = 0;
             while (at < text.length()) {
@@ -108,6 +133,8 @@ public final class ManifestText {
             String name = "";
             long sequence = 0;
             String type = "";
+            long bytes = 0;
+            String crc = "";
             for (int i = 0; i < words.size(); i += 2) {
                 String value = words.get(i + 1);
                 switch (words.get(i).toLowerCase(Locale.ROOT)) {
@@ -119,6 +146,8 @@ public final class ManifestText {
                     }
                     case "seq" -> sequence = leadingNumber(value);
                     case "type" -> type = value;
+                    case "bytes" -> bytes = leadingNumber(value);
+                    case "crc32c" -> crc = value;
                     default -> {
                         // Later versions have more fields, which do not
                         // change what the files are for.
@@ -128,7 +157,11 @@ public final class ManifestText {
             if (name.isEmpty() || sequence == 0 || type.isEmpty()) {
                 throw wrong(INVALID);
             }
-            add(new AofFile(name, sequence), type.charAt(0));
+            FileSum sum =
+                    text.startsWith(CHECKSUM) && crc.matches("[0-9a-f]{8}")
+                            ? new FileSum(bytes, HexFormat.fromHexDigits(crc))
+                            : null;
+            add(new AofFile(name, sequence, sum), type.charAt(0));
         }
 
         private void add(AofFile file, char type) throws ManifestException {

@@ -182,6 +182,10 @@ public final class Directives {
             "sync a rewrite every few megabytes instead of all at the end");
     public static final Setting<Boolean> AOF_TIMESTAMP_ENABLED = APPEND_ONLY_FILE.mutable("aof-timestamp-enabled", yesNo(), false,
             "write timestamps into the file, so that it can be truncated to a point in time with `check-aof --truncate-to-timestamp`");
+    public static final Setting<Integer> FILE_CHECK_INTERVAL = APPEND_ONLY_FILE.mutable("file-check-interval", integer(0, MAX), 600,
+            "seconds between two background checks of the node's files for damage; 0 for never");
+    public static final Setting<Long> FILE_CHECK_RATE = APPEND_ONLY_FILE.mutable("file-check-rate", memory(1L << 20), 8L << 20,
+            "bytes per second that such a check reads");
     public static final Setting<Boolean> AOF_DISABLE_AUTO_GC = APPEND_ONLY_FILE.mutable("aof-disable-auto-gc", yesNo(), false,
             "keep the files that a rewrite has replaced");
 

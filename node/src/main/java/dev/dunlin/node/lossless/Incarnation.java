@@ -6,6 +6,7 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.AppendOnlyFile;
+import dev.dunlin.node.persistence.FileHealth;
 import dev.dunlin.node.persistence.aof.Disk;
 import dev.dunlin.node.persistence.aof.IncarnationFile;
 import dev.dunlin.node.replication.Replication;
@@ -16,6 +17,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +34,7 @@ public final class Incarnation {
     private final Settings settings;
     private final Replication replication;
     private final AppendOnlyFile appendOnly;
+    private final FileHealth health;
     private final IncarnationFile file;
     private final Executor background;
     private final RandomGenerator random;
@@ -38,6 +42,13 @@ public final class Incarnation {
     private IncarnationRules rules;
     private IncarnationRules.Strength strength = IncarnationRules.Strength.NONE;
     private boolean isNeeded;
+
+    /// Whether the cluster bus has said if the shard is lossless.
+    private boolean modeIsKnown;
+
+    /// What this process has last written to the file.
+    private IncarnationFile.@Nullable Content written;
+
     private String lastProblem = "";
 
     /// @param onChange called when the node may acknowledge more, or has a new incarnation
@@ -46,6 +57,7 @@ public final class Incarnation {
             Settings settings,
             Replication replication,
             AppendOnlyFile appendOnly,
+            FileHealth health,
             Disk disk,
             Executor background,
             RandomGenerator random,
@@ -54,6 +66,7 @@ public final class Incarnation {
         this.settings = settings;
         this.replication = replication;
         this.appendOnly = appendOnly;
+        this.health = health;
         this.file =
                 new IncarnationFile(
                         disk,
@@ -68,15 +81,26 @@ public final class Incarnation {
         settings.onChange(this::check, Directives.APPEND_FSYNC);
     }
 
+    /// Refuses to start a member of an in-sync set without its append-only file, which would end its membership. Any thread but the loop.
+    public void requireAppendOnly() throws IOException {
+        if (settings.get(Directives.CLUSTER_ENABLED)
+                && !settings.get(Directives.APPEND_ONLY)
+                && file.exists()) {
+            throw new IOException(
+                    "this node is a member of a lossless shard, and its data is in the append-only file. Start it with 'appendonly yes'. To start it without that data, delete "
+                            + file.path());
+        }
+    }
+
     /// Reads the file, before the node joins its cluster. Any thread but the loop.
     ///
     /// @param loaded the position of the loaded data in its replication history
     /// @return the stored incarnation if the loaded files are the ones that it belongs to, or else a new one
     public long restore(Optional<SnapshotCut> loaded) throws IOException {
-        IncarnationFile.Content stored = file.read();
+        // Damaged files stay as they are, this one too.
+        IncarnationFile.Content stored = health.damage() == null ? file.read() : null;
         boolean intact =
                 stored != null
-                        && settings.get(Directives.APPEND_ONLY)
                         && loaded.isPresent()
                         && !loaded.get().id().equals(ReplicationId.DIVERGED)
                         && loaded.get().offset() >= stored.offset();
@@ -103,6 +127,7 @@ public final class Incarnation {
     /// @param needed whether the shard is lossless or may be
     void isNeeded(boolean needed) {
         isNeeded = needed;
+        modeIsKnown = true;
         check();
     }
 
@@ -125,8 +150,8 @@ public final class Incarnation {
 
     /// Writes or deletes the file if that is due. Called at each tick.
     void check() {
-        appendOnly.syncsAreNeeded(isNeeded && isOnDisk());
-        if (!isNeeded && strength == IncarnationRules.Strength.NONE) {
+        appendOnly.syncsAreNeeded(isNeeded, isNeeded && isOnDisk());
+        if (!modeIsKnown) {
             return;
         }
         if (!isNeeded || !hasHistory()) {
@@ -151,11 +176,34 @@ public final class Incarnation {
 
     private void write() {
         var content = new IncarnationFile.Content(rules.incarnation(), replication.log().offset());
+        written = content;
         appendOnly.syncWithOffset(problem -> {
             if (problem == null) {
                 inBackground(() -> file.write(content));
             } else {
                 done(problem);
+            }
+        });
+    }
+
+    /// Starts to compare the file with what was written. If it differs, it is written again.
+    public void checkFile(Consumer<String> onDamage) {
+        IncarnationFile.Content expected = written;
+        if (expected == null || !rules.isWritten()) {
+            return;
+        }
+        background.execute(() -> {
+            var found = new AtomicReference<IncarnationFile.@Nullable Content>();
+            String problem = attempt(() -> found.set(file.read()));
+            if (problem != null) {
+                LOG.warn("cannot check the incarnation file reason=\"{}\"", problem);
+            } else if (!expected.equals(found.get())) {
+                loop.offer(() -> {
+                    if (expected.equals(written) && rules.isWritten()) {
+                        rules.fileIsDamaged();
+                        onDamage.accept(file.path().toString());
+                    }
+                });
             }
         });
     }

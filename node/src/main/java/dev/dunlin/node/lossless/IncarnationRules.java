@@ -29,6 +29,7 @@ final class IncarnationRules {
     /// The incarnation that this process has written to the file, 0 if none.
     private long written;
 
+    private boolean isDamaged;
     private Step running = Step.WAIT;
     private long writing;
 
@@ -47,12 +48,22 @@ final class IncarnationRules {
         incarnation = next;
     }
 
+    /// {@return whether the file should name the current incarnation, and no operation is changing it}
+    boolean isWritten() {
+        return running == Step.WAIT && written == incarnation;
+    }
+
+    /// The file must be written again. The node acknowledges writes meanwhile: without the file it cannot lead after a restart.
+    void fileIsDamaged() {
+        isDamaged = true;
+    }
+
     /// @param filesComplete whether the append-only files hold the data set and follow its changes
     Step next(Strength strength, boolean filesComplete) {
         if (running != Step.WAIT) {
             return Step.WAIT;
         }
-        if (strength == Strength.DISK && filesComplete && written != incarnation) {
+        if (strength == Strength.DISK && filesComplete && (written != incarnation || isDamaged)) {
             running = Step.WRITE;
             writing = incarnation;
             mayExist = true;
@@ -66,6 +77,7 @@ final class IncarnationRules {
     void done(boolean succeeded) {
         if (succeeded && running == Step.WRITE) {
             written = writing;
+            isDamaged = false;
         } else if (succeeded && running == Step.DELETE) {
             mayExist = false;
         }

@@ -161,6 +161,9 @@ final class NodeMetrics {
         page.gauge("redis_aof_last_bgrewrite_status", aof.lastRewriteOk(), "Whether the last rewrite succeeded.");
         page.gauge("redis_aof_last_write_status", aof.lastWriteOk(), "Whether the last write to the append-only file succeeded.");
         page.counter("dunlin_aof_delayed_syncs_total", aof.delayed(), "Times that writes waited too long for the disk.");
+        page.counter("dunlin_file_checks_total", persistence.files().checks(), "Completed background checks of the node's files.");
+        page.counter("dunlin_file_damages_total", persistence.files().damaged(), "Times that a file was found damaged, at startup or by a background check.");
+        page.gauge("dunlin_file_awaiting_repair", persistence.files().awaitingRepair(), "Whether the node has started with damaged files, and waits for a full sync.");
     }
 
     private static void replication(Metrics page, Reading.Links links, InfoFacts.Stats stats) {

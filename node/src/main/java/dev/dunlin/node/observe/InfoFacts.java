@@ -178,7 +178,12 @@ public interface InfoFacts {
             int scripts, long scriptBytes, int functions, int libraries, long libraryBytes) {}
 
     /// @param loading null when no data set is being loaded
-    record Persistence(Rdb rdb, @Nullable Loading loading) {}
+    record Persistence(Rdb rdb, @Nullable Loading loading, Files files) {}
+
+    /// @param checks completed background checks of the node's files
+    /// @param damaged how often a file was found damaged, at startup or by such a check
+    /// @param awaitingRepair whether the node has started without data because of that, and waits for a full sync
+    record Files(long checks, long damaged, boolean awaitingRepair) {}
 
     /// The append-only file. Times are in seconds, -1 for none.
     ///

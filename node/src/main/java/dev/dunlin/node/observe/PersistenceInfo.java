@@ -33,6 +33,9 @@ final class PersistenceInfo {
                 .field("rdb_last_load_keys_expired", rdb.keysExpired())
                 .field("rdb_last_load_keys_loaded", rdb.keysLoaded());
         aof(text, aof);
+        text.field("file_checks", facts.files().checks())
+                .field("file_damages", facts.files().damaged())
+                .field("file_awaiting_repair", facts.files().awaitingRepair());
         InfoFacts.Loading loading = facts.loading();
         if (loading != null) {
             loading(text, loading);

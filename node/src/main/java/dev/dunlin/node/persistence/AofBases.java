@@ -8,6 +8,7 @@ import dev.dunlin.node.config.Version;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.aof.BaseText;
+import dev.dunlin.node.persistence.aof.NewBase;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.SnapshotCut;
@@ -36,9 +37,8 @@ public final class AofBases {
 
     /// How it ended.
     sealed interface Result {
-        /// @param file the base, complete and on disk, which the caller must move into place
-        /// @param rdb whether it is an RDB file, not commands
-        record Made(Path file, boolean rdb) implements Result {}
+        /// The caller must move the base into place.
+        record Made(NewBase base) implements Result {}
 
         record Failed(String reason) implements Result {}
     }
@@ -106,6 +106,7 @@ public final class AofBases {
                         ? "#TS:" + loop.unixMs() / 1000 + "\r\n"
                         : "";
         Path directory = Path.of(settings.get(Directives.DIR));
+        Path text = directory.resolve("temp-rewriteaof-text-" + port + ".aof");
         var target =
                 new SnapshotTarget(
                         directory,
@@ -131,14 +132,8 @@ public final class AofBases {
                 background,
                 outcome -> {
                     switch (outcome) {
-                        case SnapshotJob.Outcome.Done _ when !rdb ->
-                                convert(
-                                        target.file(),
-                                        directory.resolve("temp-rewriteaof-text-" + port + ".aof"),
-                                        annotation,
-                                        onEnd);
                         case SnapshotJob.Outcome.Done _ ->
-                                onEnd.accept(new Result.Made(target.file(), true));
+                                finish(target.file(), rdb ? null : text, annotation, onEnd);
                         case SnapshotJob.Outcome.Failed(String reason) ->
                                 onEnd.accept(new Result.Failed(reason));
                         case SnapshotJob.Outcome.Cancelled _ ->
@@ -147,18 +142,26 @@ public final class AofBases {
                 });
     }
 
-    private void convert(Path rdb, Path text, String annotation, Consumer<Result> onEnd) {
+    /// Converts the snapshot if that is wanted, and computes the checksum of the base, in the background.
+    ///
+    /// @param text the file for a base of commands, or null
+    private void finish(Path rdb, @Nullable Path text, String annotation, Consumer<Result> onEnd) {
+        Path base = text == null ? rdb : text;
         try {
             background.execute(() -> {
                 Result result;
                 try {
-                    BaseText.convert(rdb, text, keyspace.databases(), annotation);
-                    result = new Result.Made(text, false);
+                    if (text != null) {
+                        BaseText.convert(rdb, text, keyspace.databases(), annotation);
+                    }
+                    result = new Result.Made(NewBase.of(base, text == null));
                 } catch (IOException e) {
                     result = new Result.Failed(String.valueOf(e.getMessage()));
-                    delete(text);
+                    delete(base);
                 }
-                delete(rdb);
+                if (text != null) {
+                    delete(rdb);
+                }
                 Result end = result;
                 loop.offer(() -> onEnd.accept(end));
             });
@@ -169,9 +172,9 @@ public final class AofBases {
 
     /// Deletes the file of a result that is not needed any more.
     void discard(@Nullable Result result) {
-        if (result instanceof Result.Made(Path file, boolean _)) {
+        if (result instanceof Result.Made(NewBase base)) {
             try {
-                background.execute(() -> delete(file));
+                background.execute(() -> delete(base.file()));
             } catch (RejectedExecutionException stopping) {
                 LOG.debug("the node is stopping", stopping);
             }

@@ -1,19 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
+import dev.dunlin.formats.aof.AofChecksum;
 import dev.dunlin.formats.aof.AofFormatException;
 import dev.dunlin.formats.aof.AofManifest.AofFile;
 import dev.dunlin.formats.aof.AofReader;
 import dev.dunlin.formats.aof.CommandBlock;
-import dev.dunlin.formats.aof.ManifestException;
 import dev.dunlin.formats.rdb.LoadBatch;
 import dev.dunlin.formats.rdb.LoadBatches;
+import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbSource;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.aof.AofFiles;
+import dev.dunlin.node.persistence.aof.DamagedFileException;
 import dev.dunlin.node.persistence.aof.HistoryTrack;
+import dev.dunlin.node.persistence.aof.LoadChecksums;
+import dev.dunlin.node.persistence.aof.NewBase;
 import dev.dunlin.node.persistence.snapshot.KeyspaceLoader;
 import dev.dunlin.node.replication.ReplicationId;
 import dev.dunlin.node.replication.SnapshotCut;
@@ -36,9 +40,9 @@ import org.slf4j.LoggerFactory;
 
 /// Loads an append-only file: a background thread reads and checks it, and the node's loop runs its commands, one block per turn.
 ///
-/// Errors are handled as in Redis. If the last file ends in the middle of a command, that end is cut off (`aof-load-truncated`).
-/// After any other error the node does not start, and the files stay as they are. Unlike Redis, it accepts empty files after the
-/// incomplete one, because a crash between two files may leave them.
+/// All checksums are verified before anything is loaded. If the last file ends in the middle of a command, that end is cut off (`aof-load-truncated`).
+/// After any other error the files stay as they are. Unlike Redis, it accepts empty files after the incomplete one, because a crash
+/// between two files may leave them.
 ///
 /// Thread: started on the node's loop, which is also told when it ends. At most [#BLOCKS_IN_FLIGHT] blocks are on their way
 /// between the two threads.
@@ -51,15 +55,22 @@ final class AofLoad {
 
     /// How it ended.
     sealed interface Result {
-        /// @param bytes size of all files
         /// @param baseBytes size of the base
         /// @param cut the position in the replication history that the files contain, if any
-        record Loaded(AofFiles files, long bytes, long baseBytes, Optional<SnapshotCut> cut)
+        /// @param checksum that of the last increment
+        record Loaded(
+                AofFiles files, long baseBytes, Optional<SnapshotCut> cut, AofChecksum checksum)
                 implements Result {}
 
         /// The keyspace may contain part of the data, and must not be used.
-        record Failed(String reason) implements Result {}
+        ///
+        /// @param damaged whether the files are not as they were written; otherwise this node cannot read them
+        record Failed(String reason, boolean damaged) implements Result {}
     }
+
+    /// @param cutsOff `aof-load-truncated`
+    /// @param clustered whether the node may be a member of an in-sync set
+    record Options(RdbLimits limits, boolean cutsOff, boolean clustered) {}
 
     /// Why the files cannot be loaded.
     private static final class LoadException extends Exception {
@@ -76,8 +87,7 @@ final class AofLoad {
     private final CommandReplay commands;
     private final Supplier<KeyspaceLoader> loaders;
     private final LoadProgress progress;
-    private final RdbLimits limits;
-    private final boolean cutsOff;
+    private final Options options;
     private final Consumer<Result> onDone;
     private final Semaphore inFlight = new Semaphore(BLOCKS_IN_FLIGHT);
 
@@ -101,8 +111,7 @@ final class AofLoad {
             CommandReplay commands,
             Supplier<KeyspaceLoader> loaders,
             LoadProgress progress,
-            RdbLimits limits,
-            boolean cutsOff,
+            Options options,
             Consumer<Result> onDone) {
         this.loop = loop;
         this.files = files;
@@ -110,8 +119,7 @@ final class AofLoad {
         this.commands = commands;
         this.loaders = loaders;
         this.progress = progress;
-        this.limits = limits;
-        this.cutsOff = cutsOff;
+        this.options = options;
         this.onDone = onDone;
     }
 
@@ -119,7 +127,6 @@ final class AofLoad {
     ///
     /// @param dump the dump file, with which the append-only file begins when there is none yet; null when there is no dump either
     /// @param loaders creates the loader for a base that is an RDB file; called on the loop
-    /// @param cutsOff `aof-load-truncated`
     /// @param onDone called once, on the loop
     static void start(
             NodeLoop loop,
@@ -128,13 +135,10 @@ final class AofLoad {
             CommandReplay commands,
             Supplier<KeyspaceLoader> loaders,
             LoadProgress progress,
-            RdbLimits limits,
-            boolean cutsOff,
+            Options options,
             Executor background,
             Consumer<Result> onDone) {
-        var load =
-                new AofLoad(
-                        loop, files, dump, commands, loaders, progress, limits, cutsOff, onDone);
+        var load = new AofLoad(loop, files, dump, commands, loaders, progress, options, onDone);
         progress.begin(0, loop.unixMs());
         background.execute(load::run);
     }
@@ -143,22 +147,19 @@ final class AofLoad {
         Result result;
         try {
             result = read();
-        } catch (LoadException e) {
-            result = new Result.Failed(String.valueOf(e.getMessage()));
-        } catch (ManifestException e) {
-            result = new Result.Failed("manifest: " + e.brief());
-        } catch (IOException e) {
-            result = new Result.Failed(String.valueOf(e.getMessage()));
+        } catch (LoadException | IOException e) {
+            result =
+                    new Result.Failed(
+                            String.valueOf(e.getMessage()), e instanceof DamagedFileException);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            result = new Result.Failed("interrupted");
+            result = new Result.Failed("interrupted", false);
         }
         Result end = result;
         submit(() -> onDone.accept(end));
     }
 
-    private Result read()
-            throws IOException, ManifestException, LoadException, InterruptedException {
+    private Result read() throws IOException, LoadException, InterruptedException {
         files.find();
         long total = files.totalBytes();
         if (dump != null && files.manifest().toLoad().isEmpty()) {
@@ -169,6 +170,11 @@ final class AofLoad {
         }
         progressBegins(total);
         List<AofFile> all = files.manifest().toLoad();
+        var checksums = new LoadChecksums(files);
+        checksums.verifyAll();
+        for (AofFile file : all) {
+            requireSynced(file, files.size(file));
+        }
         int last = lastWithBytes(all);
         for (int i = 0; i < all.size(); i++) {
             read(all.get(i), i >= last);
@@ -178,11 +184,17 @@ final class AofLoad {
         int db = commands.databaseOr(streamDb);
         return new Result.Loaded(
                 files,
-                bytesBefore,
                 files.baseBytes(),
                 commands.hasFailures()
                         ? Optional.of(new SnapshotCut(ReplicationId.DIVERGED, 0, db))
-                        : track.cut(db));
+                        : track.cut(db),
+                checksums.adopt());
+    }
+
+    private void requireSynced(AofFile file, long validBytes) throws IOException {
+        if (options.clustered()) {
+            files.requireSynced(file, validBytes);
+        }
     }
 
     private void progressBegins(long totalBytes) {
@@ -203,11 +215,12 @@ final class AofLoad {
             progressBegins(channel.size());
             readRdb(channel, channel.size());
         } catch (IOException | LoadException e) {
-            throw new LoadException(
-                    "cannot load " + from + ", which is left as it is: " + e.getMessage());
+            return new Result.Failed(
+                    "cannot load " + from + ", which is left as it is: " + e.getMessage(),
+                    DumpVerifier.isDamaged(from));
         }
-        files.beginWith(from);
-        return new Result.Loaded(files, files.totalBytes(), files.baseBytes(), track.cut(streamDb));
+        files.beginWith(from, NewBase.of(from, true).sum());
+        return new Result.Loaded(files, files.baseBytes(), track.cut(streamDb), new AofChecksum());
     }
 
     private int lastWithBytes(List<AofFile> all) throws IOException {
@@ -225,8 +238,9 @@ final class AofLoad {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             long all = channel.size();
             long offset = startsWithMagic(channel) ? readBase(file, channel, all) : 0;
-            long bytes = last && cutsOff ? withoutZeros(channel, offset, all) : all;
+            long bytes = last && options.cutsOff() ? withoutZeros(channel, offset, all) : all;
             if (bytes < all) {
+                requireSynced(file, bytes);
                 LOG.warn("AOF {} ends in zero bytes, truncating them bytes={}", path, all - bytes);
                 files.truncate(file, bytes);
             }
@@ -243,15 +257,19 @@ final class AofLoad {
     }
 
     private long readBase(AofFile file, FileChannel channel, long bytes)
-            throws LoadException, InterruptedException {
+            throws IOException, LoadException, InterruptedException {
         try {
             return readRdb(channel, bytes);
         } catch (IOException e) {
-            throw new LoadException(
+            String reason =
                     "Error reading the RDB preamble of the AOF file "
                             + file.name()
                             + ", AOF loading aborted: "
-                            + e.getMessage());
+                            + e.getMessage();
+            if (e instanceof RdbFormatException wrong && wrong.nextStep() == null) {
+                throw new DamagedFileException(reason);
+            }
+            throw new LoadException(reason);
         }
     }
 
@@ -260,7 +278,7 @@ final class AofLoad {
             throws IOException, LoadException, InterruptedException {
         channel.position(0);
         InputStream input = Channels.newInputStream(channel);
-        try (var reader = new RdbReader(RdbSource.of(input, bytes), limits)) {
+        try (var reader = new RdbReader(RdbSource.of(input, bytes), options.limits())) {
             return readRdb(reader);
         }
     }
@@ -315,7 +333,7 @@ final class AofLoad {
                 pass(() -> run(full, file), bytesBefore + block.endOffset());
             }
         } catch (AofFormatException e) {
-            throw new LoadException(
+            throw new DamagedFileException(
                     "Bad file format reading the append only file "
                             + file.name()
                             + " at byte "
@@ -328,6 +346,11 @@ final class AofLoad {
             reader.drop();
         }
         track.endFile(reader.validBytes());
+        if (track.isShifted()) {
+            LOG.warn(
+                    "the append-only file was edited, so its checksums after the edit are ignored file={}",
+                    file.name());
+        }
         if (reader.isCutOff()) {
             cutOff(file, reader, bytes, last);
         }
@@ -370,15 +393,16 @@ final class AofLoad {
         if (reader.endsInTransaction()) {
             LOG.warn("Revert incomplete MULTI/EXEC transaction from AOF file {}", file.name());
         }
+        requireSynced(file, reader.validBytes());
         if (!last) {
-            throw new LoadException(
+            throw new DamagedFileException(
                     "the append only file "
                             + file.name()
                             + " is cut off at byte "
                             + reader.validBytes()
                             + ", and is not the last file");
         }
-        if (!cutsOff) {
+        if (!options.cutsOff()) {
             throw new LoadException(
                     "Unexpected end of file reading the append only file "
                             + file.name()

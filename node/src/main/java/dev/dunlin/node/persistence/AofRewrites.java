@@ -5,9 +5,9 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.aof.AofLog;
+import dev.dunlin.node.persistence.aof.NewBase;
 import dev.dunlin.node.persistence.aof.RewriteRules;
 import dev.dunlin.node.persistence.api.AppendOnly.Rewrite;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,9 +37,7 @@ final class AofRewrites {
     /// The files that a new base belongs to.
     interface Place {
         /// Moves a base into place.
-        ///
-        /// @param finished the base, complete and on disk
-        void install(Path finished, boolean rdb, AofLog.Done onDone);
+        void install(NewBase finished, AofLog.Done onDone);
 
         /// {@return size of all files in bytes}
         long totalBytes();
@@ -51,8 +49,8 @@ final class AofRewrites {
     /// The files of a node that appends its writes to them.
     private record Behind(AofLog log, boolean first) implements Place {
         @Override
-        public void install(Path finished, boolean rdb, AofLog.Done onDone) {
-            log.installBase(finished, rdb, first, onDone);
+        public void install(NewBase finished, AofLog.Done onDone) {
+            log.installBase(finished, first, onDone);
         }
 
         @Override
@@ -170,6 +168,7 @@ final class AofRewrites {
     ///
     /// @param onFirst called on the loop when it is in place
     void beginFirst(AofLog log, long steadyMs, Runnable onFirst) {
+        log.noteOffset();
         begin(new Running(new Behind(log, true), steadyMs, onFirst));
     }
 
@@ -210,10 +209,9 @@ final class AofRewrites {
     private void ended(Running rewrite, AofBases.Result result) {
         loop.turn();
         switch (result) {
-            case AofBases.Result.Made(Path file, boolean rdb) when !rewrite.cancelled ->
+            case AofBases.Result.Made(NewBase base) when !rewrite.cancelled ->
                     rewrite.place.install(
-                            file,
-                            rdb,
+                            base,
                             problem -> {
                                 if (problem == null) {
                                     succeeded(rewrite);

@@ -63,8 +63,10 @@ public final class AofStart {
                 // Expired keys are kept, because later commands may depend on them.
                 () -> new KeyspaceLoader(keyspace, values.get()),
                 progress,
-                new RdbLimits(RdbLimits.STRING_BYTES_MAX, keyspace.databases(), true),
-                settings.get(Directives.AOF_LOAD_TRUNCATED),
+                new AofLoad.Options(
+                        new RdbLimits(RdbLimits.STRING_BYTES_MAX, keyspace.databases(), true),
+                        settings.get(Directives.AOF_LOAD_TRUNCATED),
+                        settings.get(Directives.CLUSTER_ENABLED)),
                 background,
                 onDone);
     }

@@ -9,8 +9,10 @@ import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.persistence.aof.AofFiles;
 import dev.dunlin.node.persistence.aof.AofLog;
+import dev.dunlin.node.persistence.aof.AofLog.Previous;
 import dev.dunlin.node.persistence.aof.Disk;
 import dev.dunlin.node.persistence.aof.FsyncPolicy;
+import dev.dunlin.node.persistence.aof.NewBase;
 import dev.dunlin.node.persistence.api.AppendOnly;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.RespError;
@@ -36,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// At startup the files are loaded, and the state is ON at once. WANTED waits until a snapshot may start, because there is only
-/// one at a time. In FIRST, writes are already appended to the file, but it is not valid before its base is in place.
+/// one at a time. With damaged files it also waits for the data set of the primary. In FIRST, writes are already appended to the file, but it is not valid before its base is in place.
 ///
 /// Thread: owned by the node's loop.
 public final class AppendOnlyFile implements AppendOnly, DiskProgress {
@@ -73,13 +75,13 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
     /// Completes when the previous log is closed, with an error message or an empty string.
     private CompletableFuture<String> closing = CompletableFuture.completedFuture("");
 
-    /// Whether the files were loaded or written since the node has started. If not, they may have
-    /// data that exists nowhere else.
-    private boolean filesKnown;
+    /// What is known of the files in the directory.
+    private Previous previous = Previous.NOT_LOADED;
 
     private long retryAtMs;
     private boolean heldWrites;
     private boolean syncsAreNeeded;
+    private boolean recordsSyncs;
 
     /// @param onProgress called on the loop when replies or writes that waited for the disk may continue
     public AppendOnlyFile(
@@ -132,8 +134,13 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
                 dump,
                 result -> {
                     switch (result) {
-                        case AofLoad.Result.Failed(String reason) ->
-                                onDone.accept(new StartUp.Result.Refused(reason));
+                        case AofLoad.Result.Failed(String reason, boolean damaged) when damaged -> {
+                            previous = Previous.DAMAGED;
+                            want(0);
+                            onDone.accept(new StartUp.Result.Damaged(reason));
+                        }
+                        case AofLoad.Result.Failed failed ->
+                                onDone.accept(new StartUp.Result.Refused(failed.reason()));
                         case AofLoad.Result.Loaded loaded -> open(loaded, onDone);
                     }
                 });
@@ -146,7 +153,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         inBackground(() -> {
             try {
                 handOver(
-                        AofLog.openLast(loaded.files(), emptyBase),
+                        AofLog.openLast(loaded.files(), emptyBase, loaded.checksum()),
                         opened -> {
                             // Appending continues at the end of the file. Its log must not be reset
                             // after that.
@@ -157,7 +164,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
                                                     .resetTo(cut.offset(), cut.streamDb()));
                             AofLog begun = begin(opened);
                             state = State.ON;
-                            filesKnown = true;
+                            previous = Previous.LOADED;
                             loading.end();
                             rewrites.tidy(begun);
                             onDone.accept(new StartUp.Result.Ready(loaded.cut()));
@@ -199,6 +206,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
                         loop::submit,
                         this::progressed,
                         () -> loop.submit(this::dataSetGoes));
+        begun.recordSyncs(recordsSyncs);
         log = begun;
         return begun;
     }
@@ -229,7 +237,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
                 null,
                 result -> {
                     loading.end();
-                    if (result instanceof AofLoad.Result.Failed(String reason)) {
+                    if (result instanceof AofLoad.Result.Failed(String reason, boolean _)) {
                         // A data set that was loaded only in part must not be served.
                         start.clear();
                         onDone.accept(reason);
@@ -245,7 +253,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         boolean wanted = settings.get(Directives.APPEND_ONLY);
         if (wanted && state == State.OFF) {
             want(0);
-            if (!filesKnown && !loading.isLoading()) {
+            if (previous != Previous.LOADED && !loading.isDataMissing()) {
                 // At once, so that after a crash the dump is loaded, and not an older file.
                 openFirst();
             }
@@ -293,7 +301,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
     private void openFirst() {
         state = State.OPENING;
         AofFiles files = files();
-        boolean known = filesKnown;
+        Previous known = previous;
         CompletableFuture<String> before = closing;
         inBackground(() -> {
             before.join();
@@ -314,8 +322,8 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
     /// Starts the snapshot for the first base and the log of all writes after it, in one turn of the loop.
     private void beginFirst(AofLog.Opened opened) {
         loop.turn();
-        filesKnown = true;
-        if (state != State.OPENING || loading.isLoading() || !bases.mayBegin()) {
+        previous = Previous.LOADED;
+        if (state != State.OPENING || loading.isDataMissing() || !bases.mayBegin()) {
             inBackground(opened::discard);
             if (state == State.OPENING) {
                 want(0);
@@ -368,7 +376,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
 
     private void rewriteIfDue() {
         AofLog current = log;
-        if (loading.isLoading()) {
+        if (loading.isDataMissing()) {
             return;
         }
         if (state == State.ON && current != null) {
@@ -388,20 +396,20 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         }
 
         @Override
-        public void install(Path finished, boolean rdb, AofLog.Done onDone) {
+        public void install(NewBase finished, AofLog.Done onDone) {
             CompletableFuture<String> before = closing;
-            boolean known = filesKnown;
+            Previous known = previous;
             inBackground(() -> {
                 before.join();
                 String problem = null;
                 try {
-                    bytes = AofLog.replaceAll(files, known, finished, rdb);
+                    bytes = AofLog.replaceAll(files, known, finished);
                 } catch (IOException e) {
                     problem = String.valueOf(e.getMessage());
                 }
                 String end = problem;
                 loop.submit(() -> {
-                    filesKnown |= end == null;
+                    previous = end == null ? Previous.LOADED : previous;
                     onDone.accept(end);
                 });
             });
@@ -427,9 +435,19 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         }
     }
 
-    /// @param needed whether commits wait for syncs, so that `no-appendfsync-on-rewrite` must not suspend them
-    public void syncsAreNeeded(boolean needed) {
-        syncsAreNeeded = needed;
+    /// @param lossless whether the shard is lossless or may be, so that the node records how much it has synced
+    /// @param commitsWait whether commits wait for syncs, so that `no-appendfsync-on-rewrite` must not suspend them
+    public void syncsAreNeeded(boolean lossless, boolean commitsWait) {
+        recordsSyncs = lossless;
+        syncsAreNeeded = commitsWait;
+        if (log != null) {
+            log.recordSyncs(lossless);
+        }
+    }
+
+    /// {@return the log while its files are complete and no rewrite replaces them, or else null}
+    @Nullable AofLog steadyLog() {
+        return isComplete() && !rewrites.isUnderWay() ? log : null;
     }
 
     /// Does what is due. Called at each tick.
@@ -450,7 +468,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         }
         if (state == State.WANTED
                 && loop.steadyMs() >= retryAtMs
-                && !loading.isLoading()
+                && !loading.isDataMissing()
                 && !rewrites.isUnderWay()
                 && bases.mayBegin()) {
             openFirst();

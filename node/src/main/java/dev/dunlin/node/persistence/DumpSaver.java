@@ -224,8 +224,9 @@ public final class DumpSaver implements Persistence {
 
     // Requests from the node
 
-    public boolean isLoading() {
-        return progress.isLoading();
+    /// {@return whether there is nothing to save, because the data is still being loaded or the files are damaged}
+    public boolean isDataMissing() {
+        return progress.isDataMissing();
     }
 
     /// {@return the error for writes while saving fails, or null when they are allowed}
@@ -285,7 +286,7 @@ public final class DumpSaver implements Persistence {
     /// Starts a save that is waiting or due, if it may start. Called at each tick.
     public void tick() {
         beginIfWanted();
-        if (isSaving() || progress.isLoading() || snapshots.use() != null) {
+        if (isSaving() || progress.isDataMissing() || snapshots.use() != null) {
             return;
         }
         var standing =
@@ -302,6 +303,10 @@ public final class DumpSaver implements Persistence {
     }
 
     private void beginIfWanted() {
+        if (wanted && progress.files().damage() != null) {
+            LOG.warn("DB not saved: the node has no data until a full sync has repaired it");
+            cancelSave();
+        }
         if (!wanted
                 || saving != null
                 || progress.isLoading()
@@ -431,7 +436,7 @@ public final class DumpSaver implements Persistence {
                                 progress.loadedBytes(),
                                 progress.usedMemoryThen())
                         : null;
-        return new InfoFacts.Persistence(rdb, loading);
+        return new InfoFacts.Persistence(rdb, loading, progress.files().facts());
     }
 
     /// Cancels all saves, because the node is closing.

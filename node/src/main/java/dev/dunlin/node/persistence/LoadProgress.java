@@ -11,6 +11,7 @@ package dev.dunlin.node.persistence;
 public final class LoadProgress {
     private boolean starting = true;
     private boolean loading;
+    private final FileHealth files = new FileHealth();
     private long startMs;
     private long totalBytes;
     private long loadedBytes;
@@ -61,6 +62,15 @@ public final class LoadProgress {
     /// Startup is complete: the saved data set was loaded and its history restored, or there was none.
     public void started() {
         starting = false;
+    }
+
+    public FileHealth files() {
+        return files;
+    }
+
+    /// {@return whether the keyspace does not hold the node's data, so that it must not be written to a file}
+    boolean isDataMissing() {
+        return isLoading() || files.damage() != null;
     }
 
     public boolean isLoading() {

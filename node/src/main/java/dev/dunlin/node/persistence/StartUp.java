@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /// Loads the saved data set when the node starts. Clients can already connect, and get `-LOADING`.
 ///
-/// When a file cannot be loaded completely, it is left as it is and the node does not start. Part of a data set must not be
-/// served, and must not overwrite the file.
+/// When a file cannot be loaded completely, it is left as it is. Part of a data set must not be served, and must not overwrite the file.
 ///
 /// Thread: the node's owner calls the constructor and [#hasData]; the rest runs on the node's loop.
 public final class StartUp {
@@ -34,6 +33,9 @@ public final class StartUp {
         ///
         /// @param cut the position in the replication history that the file contains, if any
         record Ready(Optional<SnapshotCut> cut) implements Result {}
+
+        /// The files are not as they were written. The keyspace is empty.
+        record Damaged(String reason) implements Result {}
 
         /// The node must not serve.
         record Refused(String reason) implements Result {}
@@ -78,6 +80,18 @@ public final class StartUp {
     ///
     /// @param onDone called once, on the loop
     public void load(Consumer<Result> onDone) {
+        loadFiles(result -> {
+            if (result instanceof Result.Damaged(String reason)) {
+                keyspace.clear();
+                keyspace.libraries().clear();
+                progress.end();
+                progress.files().awaitRepair(reason);
+            }
+            onDone.accept(result);
+        });
+    }
+
+    private void loadFiles(Consumer<Result> onDone) {
         if (!settings.get(Directives.APPEND_ONLY)) {
             loadDump(onDone);
             return;
@@ -122,23 +136,28 @@ public final class StartUp {
                 () -> {},
                 result -> {
                     loop.turn();
-                    onDone.accept(
-                            switch (result) {
-                                case LoadResult.Loaded _ -> {
-                                    LOG.info(
-                                            "DB loaded from disk keys={} expired={} ms={}",
-                                            loader.keys(),
-                                            loader.keysExpired(),
-                                            loop.steadyMs() - startMs);
-                                    yield new Result.Ready(loader.cut());
-                                }
-                                case LoadResult.Failed(String reason) ->
-                                        new Result.Refused(
-                                                "cannot load "
-                                                        + dump
-                                                        + ", which is left as it is: "
-                                                        + reason);
-                            });
+                    switch (result) {
+                        case LoadResult.Loaded _ -> {
+                            LOG.info(
+                                    "DB loaded from disk keys={} expired={} ms={}",
+                                    loader.keys(),
+                                    loader.keysExpired(),
+                                    loop.steadyMs() - startMs);
+                            onDone.accept(new Result.Ready(loader.cut()));
+                        }
+                        case LoadResult.Failed(String reason) ->
+                                background.execute(() -> dumpFailed(reason, onDone));
+                    }
                 });
+    }
+
+    /// In the background.
+    private void dumpFailed(String cause, Consumer<Result> onDone) {
+        String reason = "cannot load " + dump + ", which is left as it is: " + cause;
+        Result result =
+                DumpVerifier.isDamaged(dump)
+                        ? new Result.Damaged(reason)
+                        : new Result.Refused(reason);
+        loop.offer(() -> onDone.accept(result));
     }
 }

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,9 @@ final class ClusterMembership implements AutoCloseable {
     private final Executor background;
     private final UUID relayKey = UUID.randomUUID();
     private volatile @Nullable ClusterMember member;
+
+    /// What [#close] must close. The loop learns of it later, and the node may have to stop before that. Guarded by `this`.
+    private @Nullable ClusterMember started;
 
     /// The value of `cluster-announce-ip`, and the address that it resolved to.
     private String announced = "";
@@ -75,16 +79,7 @@ final class ClusterMembership implements AutoCloseable {
         String name = settings.get(Directives.CLUSTER_ANNOUNCE_IP);
         String ip = AnnouncedIp.ofSystem().find(name);
         BusConfig config = BusSettings.read(settings, network, ip, relayKey);
-        ClusterMember joined =
-                ClusterMember.join(
-                        config,
-                        () -> settings.get(NetworkDirectives.TLS_REPLICATION),
-                        BusTransport.nio(),
-                        orders,
-                        status,
-                        incarnation.restore(loaded),
-                        loop.clock(),
-                        loop::idleMs);
+        ClusterMember joined = start(config, status, incarnation.restore(loaded));
         loop.submit(() -> {
             member = joined;
             announced = name;
@@ -96,6 +91,30 @@ final class ClusterMembership implements AutoCloseable {
             orders.report();
             BusSettings.watch(settings, () -> configure(joined, config.busPort()));
         });
+    }
+
+    private synchronized ClusterMember start(
+            BusConfig config, HostStatus status, long dataIncarnation)
+            throws IOException, NodesConfException {
+        started =
+                ClusterMember.join(
+                        config,
+                        () -> settings.get(NetworkDirectives.TLS_REPLICATION),
+                        BusTransport.nio(),
+                        orders,
+                        status,
+                        dataIncarnation,
+                        loop.clock(),
+                        loop::idleMs);
+        return started;
+    }
+
+    /// Checks nodes.conf and its copy, and repairs them.
+    void checkFiles(Consumer<String> onDamage) {
+        ClusterMember joined = member;
+        if (joined != null) {
+            joined.bus().checkFiles(onDamage);
+        }
     }
 
     /// CONFIG SET has changed something that the cluster's rules depend on.
@@ -146,10 +165,9 @@ final class ClusterMembership implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        ClusterMember joined = member;
-        if (joined != null) {
-            joined.close();
+    public synchronized void close() {
+        if (started != null) {
+            started.close();
         }
     }
 }

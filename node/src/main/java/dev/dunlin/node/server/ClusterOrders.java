@@ -53,6 +53,7 @@ final class ClusterOrders implements ClusterMember.Orders {
     private final Tracking tracking;
     private final Observation observation;
     private final SlotMigrator slotMigrator;
+    private final FileRepair repair;
     private final Runnable flush;
     private final Runnable retryHeld;
     private final Runnable stop;
@@ -83,6 +84,7 @@ final class ClusterOrders implements ClusterMember.Orders {
             Tracking tracking,
             Observation observation,
             SlotMigrator slotMigrator,
+            FileRepair repair,
             Runnable flush,
             Runnable retryHeld,
             Runnable stop) {
@@ -95,6 +97,7 @@ final class ClusterOrders implements ClusterMember.Orders {
         this.tracking = tracking;
         this.observation = observation;
         this.slotMigrator = slotMigrator;
+        this.repair = repair;
         this.flush = flush;
         this.retryHeld = retryHeld;
         this.stop = stop;
@@ -134,7 +137,7 @@ final class ClusterOrders implements ClusterMember.Orders {
     }
 
     /// {@return whether another node may have data of this shard, with which ours may have to be compared after a restart}
-    private static boolean hasShardPeers(ClusterView view) {
+    static boolean hasShardPeers(ClusterView view) {
         NodeView me = view.me();
         for (NodeView node : view.nodes().values()) {
             if (me.id().equals(node.primary())
@@ -205,6 +208,7 @@ final class ClusterOrders implements ClusterMember.Orders {
 
     @Override
     public void viewChanged(ClusterView view) {
+        repair.viewChanged(view);
         inSync.viewChanged(view);
         ClusterMember joined = member;
         slotsChanged(joined == null ? view : joined.view());
@@ -274,6 +278,9 @@ final class ClusterOrders implements ClusterMember.Orders {
 
     @Override
     public void beginHistory(HistoryStamp stamp) {
+        if (!repair.mayLead()) {
+            return;
+        }
         primary = null;
         keysToReport = true;
         hasLed = true;

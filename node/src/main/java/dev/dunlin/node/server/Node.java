@@ -53,7 +53,15 @@ public final class Node implements AutoCloseable {
             Deque<Runnable> undo)
             throws IOException {
         this.stop = stop;
-        parts = new NodeParts(settings, disk, wallClock, stop, () -> shutDown.complete(true), undo);
+        parts =
+                new NodeParts(
+                        settings,
+                        disk,
+                        wallClock,
+                        stop,
+                        this::refuse,
+                        () -> shutDown.complete(true),
+                        undo);
     }
 
     /// Starts a node. It accepts connections when this returns, but may still be loading its data; see [#ready].
@@ -91,6 +99,7 @@ public final class Node implements AutoCloseable {
     }
 
     private void run() throws IOException, NodesConfException {
+        parts.incarnation.requireAppendOnly();
         // The bus considers a loop that does not run to be stalled, so the ticks must begin before
         // it starts.
         Duties duties = new NodeDuties(parts).create();
@@ -113,16 +122,26 @@ public final class Node implements AutoCloseable {
     /// Called when the data set has been loaded, or cannot be.
     private void loaded(StartUp.Result result) {
         switch (result) {
-            case StartUp.Result.Ready(Optional<SnapshotCut> cut) ->
-                    parts.background.execute(() -> {
-                        try {
-                            join(cut);
-                        } catch (IOException | NodesConfException e) {
-                            refuse(String.valueOf(e.getMessage()));
-                        }
-                    });
+            case StartUp.Result.Ready(Optional<SnapshotCut> cut) -> joinInBackground(cut);
+            case StartUp.Result.Damaged(String reason) when parts.clustered -> {
+                LOG.error(
+                        "the files are damaged, so this node starts without data and needs a full sync from its shard reason=\"{}\"",
+                        reason);
+                joinInBackground(Optional.empty());
+            }
+            case StartUp.Result.Damaged(String reason) -> refuse(reason);
             case StartUp.Result.Refused(String reason) -> refuse(reason);
         }
+    }
+
+    private void joinInBackground(Optional<SnapshotCut> cut) {
+        parts.background.execute(() -> {
+            try {
+                join(cut);
+            } catch (IOException | NodesConfException e) {
+                refuse(String.valueOf(e.getMessage()));
+            }
+        });
     }
 
     private void refuse(String reason) {
@@ -153,6 +172,9 @@ public final class Node implements AutoCloseable {
     }
 
     private void started() {
+        if (ready.isCompletedExceptionally()) {
+            return;
+        }
         parts.loadProgress.started();
         // Test harnesses and containers wait for the words that Redis logs.
         LOG.info(
@@ -245,6 +267,7 @@ public final class Node implements AutoCloseable {
                 parts.primaryPort::close,
                 parts.slotMigrator::close,
                 parts.persistence::close,
+                parts.fileChecks::close,
                 () -> keepIncarnation.set(parts.incarnation.atShutdown()),
                 () -> written.set(parts.appendOnly.close()),
                 parts.replication::close);

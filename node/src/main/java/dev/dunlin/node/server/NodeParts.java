@@ -46,6 +46,7 @@ import dev.dunlin.node.persistence.AofBases;
 import dev.dunlin.node.persistence.AofStart;
 import dev.dunlin.node.persistence.AppendOnlyFile;
 import dev.dunlin.node.persistence.DumpSaver;
+import dev.dunlin.node.persistence.FileChecks;
 import dev.dunlin.node.persistence.LoadProgress;
 import dev.dunlin.node.persistence.Snapshots;
 import dev.dunlin.node.persistence.StartUp;
@@ -71,8 +72,10 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the parts of one node and connects them. [Node] starts and closes them.
@@ -132,6 +135,7 @@ final class NodeParts {
     final Incarnation incarnation;
     final InSyncMember inSync;
     final DumpSaver persistence;
+    final FileChecks fileChecks;
     final StartUp startUp;
 
     /// Whether there are files to load before the node serves.
@@ -154,6 +158,7 @@ final class NodeParts {
     final StallWatch stallWatch;
 
     /// @param stop ends the node; any thread
+    /// @param refuse ends the node with a reason why it cannot start; any thread
     /// @param onShutDown called when SHUTDOWN has ended the node's work
     /// @param undo receives the steps that release what was created, in the order in which they must run if the start fails
     NodeParts(
@@ -161,6 +166,7 @@ final class NodeParts {
             Disk disk,
             InstantSource wallClock,
             Runnable stop,
+            Consumer<String> refuse,
             Runnable onShutDown,
             Deque<Runnable> undo)
             throws IOException {
@@ -223,12 +229,13 @@ final class NodeParts {
                         settings,
                         replication,
                         appendOnly,
+                        loadProgress.files(),
                         disk,
                         background,
                         random,
                         this::incarnationChanged);
         inSync = new InSyncMember(loop, replication, incarnation, new InSyncHost(this));
-        clusterOrders = newClusterOrders(stop);
+        clusterOrders = newClusterOrders(stop, refuse);
         membership =
                 new ClusterMembership(
                         loop, settings, network, guards, clusterOrders, incarnation, background);
@@ -247,6 +254,7 @@ final class NodeParts {
             loadProgress.started();
         }
         persistence = newDumpSaver();
+        fileChecks = newFileChecks();
         shutdown = newShutdown(onShutDown, stop);
         stallWatch = new StallWatch(StallWatch.POLL_MS, loop::idleMs, persistence::savedBytes);
 
@@ -391,7 +399,7 @@ final class NodeParts {
                 replication::endOfTurn);
     }
 
-    private ClusterOrders newClusterOrders(Runnable stop) {
+    private ClusterOrders newClusterOrders(Runnable stop, Consumer<String> refuse) {
         return new ClusterOrders(
                 loop,
                 keyspace,
@@ -402,6 +410,7 @@ final class NodeParts {
                 tracking,
                 observation,
                 slotMigrator,
+                new FileRepair(loadProgress.files(), refuse),
                 dataSet::flush,
                 this::retryHeld,
                 stop);
@@ -465,6 +474,17 @@ final class NodeParts {
                 context::values,
                 clientMemory::ranOut,
                 NetworkDirectives.mainPort(settings));
+    }
+
+    private FileChecks newFileChecks() {
+        return new FileChecks(
+                loop,
+                settings,
+                loadProgress,
+                appendOnly,
+                persistence,
+                List.of(incarnation::checkFile, membership::checkFiles),
+                background);
     }
 
     private NodeShutdown newShutdown(Runnable onShutDown, Runnable stop) {

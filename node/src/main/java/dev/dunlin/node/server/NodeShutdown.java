@@ -237,7 +237,9 @@ final class NodeShutdown implements Shutdown {
             leaveMsMin = steadyMs;
             leaveMsMax = considerate ? deadlineMs : steadyMs;
             LOG.info("shutting down offset={} manner={}", replication.log().offset(), wanted);
-            if (considerate && !persistence.isLoading() && handOver.begin(steadyMs, deadlineMs)) {
+            if (considerate
+                    && !persistence.isDataMissing()
+                    && handOver.begin(steadyMs, deadlineMs)) {
                 state = State.HANDING_OVER;
             } else {
                 stopWrites();
@@ -316,7 +318,7 @@ final class NodeShutdown implements Shutdown {
     }
 
     private void save() {
-        if (!manner.force() && !persistence.isLoading() && appendOnly.isFirstBaseDue()) {
+        if (!manner.force() && !persistence.isDataMissing() && appendOnly.isFirstBaseDue()) {
             // Without its first base, the append-only file would restore nothing at
             // the next start, or very old data.
             LOG.warn("Writing initial AOF, can't exit.");
@@ -346,7 +348,7 @@ final class NodeShutdown implements Shutdown {
 
     private boolean mustSave() {
         // A data set that is only half loaded must not replace a complete file.
-        return !persistence.isLoading()
+        return !persistence.isDataMissing()
                 && switch (manner.save()) {
                     case YES -> true;
                     case NO -> false;

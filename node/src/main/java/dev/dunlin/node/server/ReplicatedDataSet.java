@@ -336,11 +336,13 @@ final class ReplicatedDataSet implements ReplicationHost {
                             load = null;
                             loop.turn();
                             switch (result) {
-                                case LoadResult.Loaded _ ->
-                                        LOG.info(
-                                                "data set loaded keys={} ms={}",
-                                                loader.keys(),
-                                                loop.steadyMs() - startMs);
+                                case LoadResult.Loaded _ -> {
+                                    progress.files().repaired();
+                                    LOG.info(
+                                            "data set loaded keys={} ms={}",
+                                            loader.keys(),
+                                            loop.steadyMs() - startMs);
+                                }
                                 case LoadResult.Failed(String reason) -> {
                                     keyspace.clear();
                                     LOG.error("data set not loaded reason=\"{}\"", reason);

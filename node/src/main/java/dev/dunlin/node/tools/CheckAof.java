@@ -5,6 +5,7 @@ import dev.dunlin.formats.aof.AofFormatException;
 import dev.dunlin.formats.aof.AofManifest;
 import dev.dunlin.formats.aof.AofManifest.AofFile;
 import dev.dunlin.formats.aof.AofReader;
+import dev.dunlin.formats.aof.AofVerifier;
 import dev.dunlin.formats.aof.CommandBlock;
 import dev.dunlin.formats.aof.ManifestException;
 import dev.dunlin.formats.aof.ManifestText;
@@ -42,6 +43,7 @@ public final class CheckAof {
             Usage: dunlin-node check-aof [--fix|--truncate-to-timestamp $timestamp] <file.manifest|file.aof>
 
             Checks an append-only file: a manifest with all files it names, or a single file.
+            It also verifies the checksums that Dunlin writes.
 
               --fix                         truncates the last file at the first error, after confirmation
               --truncate-to-timestamp TIME  removes what was written after this Unix time in seconds;
@@ -136,7 +138,7 @@ public final class CheckAof {
             checkAll(file);
         } else {
             out.println("Start checking Old-Style AOF");
-            say(checkFile(file, file.toString(), true), file.toString(), "AOF");
+            say(checkFile(file, new AofFile(file.toString(), 1), true), file.toString(), "AOF");
         }
     }
 
@@ -160,10 +162,7 @@ public final class CheckAof {
             boolean rdb = startsWithMagic(existing(manifestFile, base));
             out.println("Start to check BASE AOF (" + (rdb ? "RDB" : "RESP") + " format).");
             left--;
-            say(
-                    checkFile(existing(manifestFile, base), base.name(), left == 0),
-                    base.name(),
-                    "BASE AOF");
+            say(checkFile(existing(manifestFile, base), base, left == 0), base.name(), "BASE AOF");
         }
         if (!manifest.increments().isEmpty()) {
             out.println("Start to check INCR files.");
@@ -171,7 +170,7 @@ public final class CheckAof {
         for (AofFile increment : manifest.increments()) {
             left--;
             say(
-                    checkFile(existing(manifestFile, increment), increment.name(), left == 0),
+                    checkFile(existing(manifestFile, increment), increment, left == 0),
                     increment.name(),
                     "INCR AOF");
         }
@@ -212,8 +211,10 @@ public final class CheckAof {
     /// @param timestampAt offset of the first timestamp that is too late, or -1
     private record Extent(long bytes, @Nullable String problem, long timestampAt) {}
 
-    private Verdict checkFile(Path path, String name, boolean last) throws IOException, GivenUp {
+    private Verdict checkFile(Path path, AofFile file, boolean last) throws IOException, GivenUp {
+        String name = file.name();
         long bytes = Files.size(path);
+        AofFormatException mismatch = mismatch(path, file);
         if (bytes == 0) {
             return Verdict.EMPTY;
         }
@@ -221,6 +222,14 @@ public final class CheckAof {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             long from = startsWithMagic(path) ? checkRdb(channel, name) : 0;
             extent = measure(channel, bytes, from);
+            if (mismatch != null
+                    && (extent.timestampAt < 0 || mismatch.offset() < extent.timestampAt)) {
+                extent =
+                        new Extent(
+                                Math.min(extent.bytes, Math.max(from, mismatch.offset())),
+                                at(mismatch.offset(), mismatch.reason()),
+                                -1);
+            }
             line += AofLines.count(channel.position(from));
         }
         if (extent.timestampAt >= 0) {
@@ -247,6 +256,25 @@ public final class CheckAof {
         }
         takeAway(path, name, bytes, extent.bytes, last);
         return Verdict.TRUNCATED;
+    }
+
+    /// {@return where the file differs from its checksum lines, or null}
+    private static @Nullable AofFormatException mismatch(Path path, AofFile file)
+            throws IOException, GivenUp {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+            AofVerifier.verify(channel, file.sum());
+            return null;
+        } catch (AofFormatException e) {
+            if (file.sum() == null) {
+                return e;
+            }
+            throw new GivenUp(
+                    "AOF "
+                            + file.name()
+                            + " is damaged: "
+                            + e.reason()
+                            + ". Restore a backup. To use it as it is, delete the first line of the manifest.");
+        }
     }
 
     private Extent measure(FileChannel channel, long bytes, long from) throws IOException {
@@ -345,7 +373,7 @@ public final class CheckAof {
                             + " because it is not the last file.\n"
                             + "If you insist, please delete all files after this file according to"
                             + " the manifest file and delete the corresponding records in manifest"
-                            + " file manually. Then re-run check-aof.");
+                            + " file manually, and its checksum line too. Then re-run check-aof.");
         }
         truncate(path, offset);
     }

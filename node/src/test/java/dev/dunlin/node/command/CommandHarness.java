@@ -495,7 +495,8 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
                             0,
                             0,
                             0),
-                    null);
+                    null,
+                    new InfoFacts.Files(0, 0, false));
         }
     }
 

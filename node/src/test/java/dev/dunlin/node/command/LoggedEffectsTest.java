@@ -284,12 +284,20 @@ public class LoggedEffectsTest {
                         && command.get(1).startsWith("hll"));
     }
 
+    private static void skipAnnotations(DataInputStream in) throws IOException {
+        for (in.mark(1); in.readByte() == '#'; in.mark(1)) {
+            while (in.readByte() != '\n') {}
+        }
+        in.reset();
+    }
+
     public static List<String> read(Path folder) throws IOException {
         List<String> commands = new ArrayList<>();
         Path file = folder.resolve("appendonlydir/appendonly.aof.1.incr.aof");
         String database = "0";
         try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
             while (true) {
+                skipAnnotations(in);
                 List<String> words = Reply.read(in).elements().stream().map(Reply::string).toList();
                 switch (words.getFirst()) {
                     case "SELECT" -> database = words.get(1);

@@ -201,8 +201,7 @@ class AofInteropTest {
             ours = RandomCommands.contents(node.port());
         }
         assertThat(dir.resolve("appendonly.aof")).doesNotExist();
-        assertThat(dir.resolve("appendonlydir/appendonly.aof.manifest"))
-                .content()
+        assertThat(AppendOnlyTest.manifestWithoutChecksums(dir))
                 .isEqualTo(
                         """
                         file appendonly.aof seq 1 type b

@@ -3,6 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.aof.AofChecksum;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +33,12 @@ class AppendOnlyTest {
     }
 
     private String manifest() throws Exception {
-        return Files.readString(dir.resolve("appendonlydir/appendonly.aof.manifest"));
+        return manifestWithoutChecksums(dir);
+    }
+
+    static String manifestWithoutChecksums(Path home) throws Exception {
+        return Files.readString(home.resolve("appendonlydir/appendonly.aof.manifest"))
+                .replaceAll("^# checksum \\w{8}\n| bytes \\d+ crc32c \\w{8}", "");
     }
 
     @ParameterizedTest
@@ -165,7 +171,7 @@ class AppendOnlyTest {
             c.call("EXEC");
         }
         Path increment = dir.resolve("appendonlydir/appendonly.aof.1.incr.aof");
-        byte[] all = Files.readAllBytes(increment);
+        byte[] all = upToTheLastCommand(increment);
         Files.write(increment, java.util.Arrays.copyOf(all, all.length - 3));
         Node refused =
                 TestNodes.start(dir, "appendonly", "yes", "save", "", "aof-load-truncated", "no");
@@ -194,7 +200,7 @@ class AppendOnlyTest {
             TestNodes.ask(node, "SET", "b", "1");
         }
         Path increment = dir.resolve("appendonlydir/appendonly.aof.1.incr.aof");
-        byte[] all = Files.readAllBytes(increment);
+        byte[] all = upToTheLastCommand(increment);
         java.util.Arrays.fill(all, all.length - cut, all.length, (byte) 0);
         Files.write(increment, java.util.Arrays.copyOf(all, all.length + 5000));
         for (int round = 0; round < 2; round++) {
@@ -204,6 +210,11 @@ class AppendOnlyTest {
             }
         }
         assertThat(Files.size(increment)).isLessThanOrEqualTo(all.length);
+    }
+
+    private static byte[] upToTheLastCommand(Path increment) throws Exception {
+        byte[] all = Files.readAllBytes(increment);
+        return java.util.Arrays.copyOf(all, all.length - AofChecksum.LINE_BYTES);
     }
 
     private static boolean isLoading(Node node) {

@@ -71,7 +71,12 @@ final class LosslessCluster implements AutoCloseable {
                         "repl-diskless-sync-delay",
                         "0");
         Node node = Node.start(settings, () -> {}, disks.get(index));
-        node.ready().get(SECONDS, TimeUnit.SECONDS);
+        try {
+            node.ready().get(SECONDS, TimeUnit.SECONDS);
+        } catch (Exception refused) {
+            node.close();
+            throw refused;
+        }
         return node;
     }
 

@@ -2,6 +2,8 @@
 package dev.dunlin.node.persistence.aof;
 
 import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.formats.aof.AofChecksum;
+import dev.dunlin.formats.aof.FileSum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -40,6 +42,10 @@ final class AofAppender implements AutoCloseable {
     private static final long CACHED_BYTES_MAX = 256L << 20;
 
     private Disk.OpenFile file;
+
+    /// Covers the file and all batches that were added.
+    private AofChecksum checksum;
+
     private long writeBackPosition;
     private long syncedPosition;
     private long writtenPosition;
@@ -54,12 +60,13 @@ final class AofAppender implements AutoCloseable {
     private boolean keeps;
     private boolean suspect;
 
-    /// @param position size of the file, all of which is on disk
-    /// @param offset offset of the log that corresponds to that position
-    AofAppender(Disk.OpenFile file, long position, long offset) {
+    /// @param checksum that of the whole file, all of which is on disk
+    /// @param offset offset of the log that corresponds to the end of the file
+    AofAppender(Disk.OpenFile file, AofChecksum checksum, long offset) {
         this.file = file;
-        syncedPosition = position;
-        writtenPosition = position;
+        this.checksum = checksum;
+        syncedPosition = checksum.bytes();
+        writtenPosition = checksum.bytes();
         syncedOffset = offset;
         writtenOffset = offset;
     }
@@ -73,7 +80,19 @@ final class AofAppender implements AutoCloseable {
     }
 
     void add(AofBatch batch) {
+        batch.seal(checksum);
         unwritten.add(batch);
+    }
+
+    /// {@return the size and checksum of the file} All batches must be written.
+    FileSum sum() {
+        Invariant.check(unwritten.isEmpty(), "all batches are written");
+        return checksum.sum();
+    }
+
+    /// {@return how many bytes of the file are on disk}
+    long syncedBytes() {
+        return syncedPosition;
     }
 
     boolean hasUnwritten() {
@@ -112,6 +131,11 @@ final class AofAppender implements AutoCloseable {
     /// {@return whether the file may have lost bytes that are not in memory any more}
     boolean suspect() {
         return suspect;
+    }
+
+    /// The files were found damaged.
+    void distrust() {
+        suspect = true;
     }
 
     /// A new base contains everything that the file may have lost.
@@ -231,11 +255,12 @@ final class AofAppender implements AutoCloseable {
     ///
     /// @return the previous file, which the caller must close
     Disk.OpenFile switchTo(Disk.OpenFile next) {
-        if (hasUnsynced()) {
+        if (hasUnsynced() || hasUnwritten()) {
             throw Invariant.broken("the file before is not on disk");
         }
         Disk.OpenFile before = file;
         file = next;
+        checksum = new AofChecksum();
         writeBackPosition = 0;
         syncedPosition = 0;
         writtenPosition = 0;

@@ -3,6 +3,7 @@ package dev.dunlin.node.persistence.aof;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.dunlin.formats.aof.AofChecksum;
 import dev.dunlin.node.replication.LogReader;
 import dev.dunlin.node.replication.LogReaderLimit;
 import dev.dunlin.node.replication.ReplicationId;
@@ -123,7 +124,7 @@ final class AofFeed implements AutoCloseable {
             addSelect(parts);
             markedId = null;
             addMark(parts, reader.offset());
-            pass(AofBatch.of(parts, handedOffset));
+            pass(parts);
         }
     }
 
@@ -151,10 +152,12 @@ final class AofFeed implements AutoCloseable {
             return;
         }
         handedOffset = reader.offset();
-        pass(AofBatch.of(parts, handedOffset));
+        pass(parts);
     }
 
-    private void pass(AofBatch batch) {
+    private void pass(List<ByteBuf> parts) {
+        AofBatch batch = AofBatch.of(parts, handedOffset);
+        fileBytes += parts.isEmpty() ? 0 : AofChecksum.LINE_BYTES;
         handedBytes += batch.bytes();
         if (writer.appendNow(batch)) {
             return;

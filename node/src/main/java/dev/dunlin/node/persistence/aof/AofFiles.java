@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.aof;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.dunlin.formats.aof.AofManifest;
 import dev.dunlin.formats.aof.AofManifest.AofFile;
+import dev.dunlin.formats.aof.FileSum;
 import dev.dunlin.formats.aof.ManifestException;
 import dev.dunlin.formats.aof.ManifestText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +37,9 @@ public final class AofFiles {
     /// Whether the manifest on disk may differ from ours, because a change has failed or it was missing.
     private boolean unsettled;
 
+    /// Whether the increment that is being written waits for its first base, so that the manifest does not name it.
+    private boolean isWaiting;
+
     /// @param home the node's directory (`dir`)
     /// @param directoryName `appenddirname`
     /// @param prefix `appendfilename`
@@ -49,12 +58,26 @@ public final class AofFiles {
         return directory.resolve(file.name());
     }
 
-    Path manifestPath() {
+    public Path manifestPath() {
         return directory.resolve(prefix + ".manifest");
     }
 
     private Path waitingIncrement() {
         return directory.resolve("temp-" + prefix + ".incr");
+    }
+
+    SyncedMark syncedMark() {
+        return new SyncedMark(disk, directory);
+    }
+
+    /// Records how many bytes of the last increment are on disk.
+    ///
+    /// @return whether that has changed the mark
+    boolean recordSynced(SyncedMark mark, long bytes) throws IOException {
+        AofFile last = manifest.lastIncrement();
+        return !isWaiting
+                && last != null
+                && mark.write(new SyncedMark.Place(last.sequence(), bytes));
     }
 
     // ---- At start ----
@@ -63,11 +86,10 @@ public final class AofFiles {
     /// manifest. When there are files without a manifest, the manifest is rebuilt from their names
     /// ([LostManifest]).
     ///
-    /// @throws ManifestException when it is invalid
-    /// @throws IOException when it cannot be read, names a file that is missing, or is missing while it is needed
-    public void find() throws IOException, ManifestException {
+    /// @throws DamagedFileException when it is invalid, names a file that is missing, or is missing while it is needed
+    public void find() throws IOException {
         if (disk.exists(manifestPath())) {
-            manifest = ManifestText.parse(disk.read(manifestPath(), ManifestText.FILE_BYTES_MAX));
+            readManifest();
         } else {
             findWithoutManifest();
         }
@@ -80,15 +102,64 @@ public final class AofFiles {
         }
         for (AofFile file : manifest.toLoad()) {
             if (!disk.exists(path(file))) {
-                throw new IOException("The AOF file " + file.name() + " doesn't exist");
+                throw new DamagedFileException("The AOF file " + file.name() + " doesn't exist");
             }
         }
+    }
+
+    private void readManifest() throws IOException {
+        try {
+            byte[] text = disk.read(manifestPath(), ManifestText.FILE_BYTES_MAX);
+            manifest = ManifestText.parse(text);
+            // The background check compares the file with this form.
+            unsettled = !Arrays.equals(text, ManifestText.format(manifest));
+        } catch (ManifestException e) {
+            throw new DamagedFileException("manifest: " + e.brief() + ": " + manifestPath());
+        }
+    }
+
+    /// Makes sure that a member of an in-sync set has every byte that it had synced. Other nodes have promised nothing.
+    ///
+    /// @param validBytes how much of `file` is complete
+    /// @throws DamagedFileException when bytes are missing
+    public void requireSynced(AofFile file, long validBytes) throws IOException {
+        IncarnationFile incarnation = new IncarnationFile(disk, directory);
+        SyncedMark.Place synced = incarnation.exists() ? syncedMark().read() : null;
+        AofFile last = manifest.lastIncrement();
+        if (synced == null) {
+            return;
+        }
+        String problem;
+        if (last == null || last.sequence() < synced.sequence()) {
+            problem = "increment " + synced.sequence() + " is missing in " + directory;
+        } else if (file.equals(last)
+                && last.sequence() == synced.sequence()
+                && validBytes < synced.bytes()) {
+            problem = path(file) + " ends at byte " + validBytes;
+        } else {
+            return;
+        }
+        throw new DamagedFileException(
+                problem
+                        + ", but this member of an in-sync set had synced "
+                        + synced.bytes()
+                        + " bytes of it. To start without them, delete "
+                        + incarnation.path());
+    }
+
+    /// Notes the size and checksum of a file that was loaded. The manifest gets them when the files are opened for writing.
+    public void noteSum(AofFile file, FileSum sum) {
+        AofFile last = manifest.lastIncrement();
+        boolean continued = last != null && last.name().equals(file.name());
+        AofManifest changed = manifest.withSum(file, continued ? null : sum);
+        unsettled |= !changed.equals(manifest);
+        manifest = changed;
     }
 
     private void findWithoutManifest() throws IOException {
         AofManifest found = LostManifest.find(prefix, disk.names(directory));
         if (found == null) {
-            throw new IOException(
+            throw new DamagedFileException(
                     directory
                             + " has files of an append-only file, but not "
                             + prefix
@@ -139,14 +210,27 @@ public final class AofFiles {
         }
         // A directory that was assembled from other locations must be complete before it is moved.
         settle();
-        Path kept = directory.resolveSibling(directory.getFileName() + ".old");
+        LOG.warn("kept an append-only file that was not loaded directory={}", moveTo(".old"));
+    }
+
+    /// Same as [#moveAside], for files that are damaged.
+    void moveDamagedAside() throws IOException {
+        if (!disk.names(directory).isEmpty()) {
+            LOG.warn("kept a damaged append-only file directory={}", moveTo(".damaged"));
+        }
+        manifest = AofManifest.EMPTY;
+        unsettled = false;
+    }
+
+    private Path moveTo(String suffix) throws IOException {
+        Path kept = directory.resolveSibling(directory.getFileName() + suffix);
         for (String name : disk.names(kept)) {
             disk.delete(kept.resolve(name));
         }
         disk.rename(directory, kept);
         disk.syncDirectory(home);
         manifest = AofManifest.EMPTY;
-        LOG.warn("kept an append-only file that was not loaded directory={}", kept);
+        return kept;
     }
 
     private void createDirectory() throws IOException {
@@ -158,9 +242,9 @@ public final class AofFiles {
     /// dump files in place.
     ///
     /// @param dump a valid RDB file
-    public void beginWith(Path dump) throws IOException {
+    public void beginWith(Path dump, FileSum sum) throws IOException {
         createDirectory();
-        AofFile base = manifest.nextBase(prefix, true);
+        AofFile base = manifest.nextBase(prefix, true).withSum(sum);
         Path copy = directory.resolve("temp-" + prefix + ".base");
         disk.copy(dump, copy);
         disk.rename(copy, path(base));
@@ -196,6 +280,18 @@ public final class AofFiles {
         return totalBytes() - (last == null ? 0 : size(last));
     }
 
+    /// {@return what the manifest and the files that it names must contain}
+    ///
+    /// @param written the size and checksum of the increment that is being written
+    List<ExpectedFile> expected(FileSum written) {
+        List<ExpectedFile> all = new ArrayList<>();
+        all.add(new ExpectedFile(manifestPath(), FileSum.of(ManifestText.format(manifest))));
+        for (AofFile file : manifest.toLoad()) {
+            all.add(new ExpectedFile(path(file), requireNonNullElse(file.sum(), written)));
+        }
+        return all;
+    }
+
     /// {@return size of the base in bytes, 0 when there is none}
     public long baseBytes() throws IOException {
         AofFile base = manifest.base();
@@ -209,7 +305,8 @@ public final class AofFiles {
     Disk.OpenFile openLast(byte[] emptyBase) throws IOException {
         createDirectory();
         if (manifest.toLoad().isEmpty()) {
-            AofFile base = manifest.nextBase(prefix, emptyBase.length > 0);
+            AofFile base =
+                    manifest.nextBase(prefix, emptyBase.length > 0).withSum(FileSum.of(emptyBase));
             writeSmall(path(base), emptyBase);
             AofManifest begun = manifest.withBase(base, 0);
             AofFile first = begun.nextIncrement(prefix);
@@ -220,7 +317,7 @@ public final class AofFiles {
         settle();
         AofFile last = manifest.lastIncrement();
         if (last == null) {
-            return startIncrement();
+            return startIncrement(manifest);
         }
         Disk.OpenFile file = disk.open(path(last), false);
         try {
@@ -235,47 +332,59 @@ public final class AofFiles {
     // ---- Changes ----
 
     /// Creates the next increment.
-    Disk.OpenFile startIncrement() throws IOException {
+    ///
+    /// @param ended the size and checksum of the increment so far
+    Disk.OpenFile startIncrement(FileSum ended) throws IOException {
+        AofFile last = manifest.lastIncrement();
+        return startIncrement(last == null ? manifest : manifest.withSum(last, ended));
+    }
+
+    private Disk.OpenFile startIncrement(AofManifest before) throws IOException {
+        // A rewrite also repairs a directory that was deleted.
+        createDirectory();
         settle();
-        AofFile next = manifest.nextIncrement(prefix);
+        AofFile next = before.nextIncrement(prefix);
         Disk.OpenFile file = disk.open(path(next), true);
-        storeOrClose(manifest.withIncrement(next), file);
+        storeOrClose(before.withIncrement(next), file);
         return file;
     }
 
     /// Moves a new base into place. It replaces the old one and all increments except the last `keep`.
-    ///
-    /// @param finished the base, complete and on disk
-    /// @param rdb whether it is an RDB file
-    void installBase(Path finished, boolean rdb, int keep) throws IOException {
+    void installBase(NewBase finished, int keep) throws IOException {
         createDirectory();
         // Otherwise a manifest that a failed change has left could name the file that is moved now.
         settle();
-        AofFile base = manifest.nextBase(prefix, rdb);
-        disk.rename(finished, path(base));
+        AofFile base = nextBase(finished);
+        disk.rename(finished.file(), path(base));
         store(manifest.withBase(base, keep));
+    }
+
+    private AofFile nextBase(NewBase finished) {
+        return manifest.nextBase(prefix, finished.rdb()).withSum(finished.sum());
     }
 
     /// Creates an increment that is valid only together with its base ([#installFirst]). Needed when the append-only file is
     /// turned on while the node is running.
     Disk.OpenFile startWaiting() throws IOException {
         createDirectory();
+        isWaiting = true;
         return disk.open(waitingIncrement(), true);
     }
 
     /// Moves the first base into place, and the increment that waited for it. Older files become history.
-    void installFirst(Path finished, boolean rdb) throws IOException {
+    void installFirst(NewBase finished) throws IOException {
         settle();
-        AofFile base = manifest.nextBase(prefix, rdb);
+        AofFile base = nextBase(finished);
         AofManifest begun = manifest.withBase(base, 0);
         // Older files keep their numbers until they are deleted, so these numbers are not free.
         AofFile last = manifest.lastIncrement();
         long sequence = last == null ? 1 : last.sequence() + 1;
         AofFile increment = new AofFile(prefix + "." + sequence + ".incr.aof", sequence);
-        disk.rename(finished, path(base));
+        disk.rename(finished.file(), path(base));
         disk.rename(waitingIncrement(), path(increment));
         disk.syncDirectory(directory);
         store(begun.withIncrement(increment));
+        isWaiting = false;
     }
 
     /// Deletes the files that the manifest lists as history.

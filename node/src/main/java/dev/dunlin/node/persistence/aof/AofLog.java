@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.aof;
 
-import dev.dunlin.formats.aof.ManifestException;
+import static java.util.Objects.requireNonNull;
+
+import dev.dunlin.formats.aof.AofChecksum;
 import dev.dunlin.node.replication.ReplicationId;
 import dev.dunlin.node.replication.ReplicationLog;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +30,8 @@ public final class AofLog {
     /// Files that are ready to be written.
     ///
     /// @param file the increment
-    public record Opened(AofFiles files, Disk.OpenFile file, long position) {
+    /// @param checksum that of the increment so far
+    public record Opened(AofFiles files, Disk.OpenFile file, AofChecksum checksum) {
         /// Closes the files unused. May wait for the disk.
         public void discard() {
             try {
@@ -35,6 +40,16 @@ public final class AofLog {
                 LOG.warn("append-only file not closed", e);
             }
         }
+    }
+
+    /// What is known of the files that a new base replaces.
+    public enum Previous {
+        /// The node's data contains theirs.
+        LOADED,
+        /// They may have data that exists nowhere else, so they are kept.
+        NOT_LOADED,
+        /// They are kept too.
+        DAMAGED
     }
 
     /// What is written.
@@ -75,17 +90,18 @@ public final class AofLog {
         this.onProgress = onProgress;
         this.policy = policy;
         restBytes.set(otherBytes(opened.files()));
+        long fileBytes = opened.checksum().bytes();
         writer =
                 new AofWriter(
                         "aof",
                         opened.files(),
-                        new AofAppender(opened.file(), opened.position(), source.log().offset()),
+                        new AofAppender(opened.file(), opened.checksum(), source.log().offset()),
                         policy,
                         () -> loop.execute(this::progressed));
         feed =
                 new AofFeed(
                         source,
-                        opened.position(),
+                        fileBytes,
                         heldBytesMax,
                         writer,
                         timestamps,
@@ -97,20 +113,26 @@ public final class AofLog {
     /// Opens the files that were loaded, to continue them. May wait for the disk.
     ///
     /// @param emptyBase content of the base when there are no files yet: an RDB file without keys, or no bytes
-    public static Opened openLast(AofFiles files, byte[] emptyBase) throws IOException {
-        return opened(files, files.openLast(emptyBase));
+    /// @param checksum that of the last increment; a new one if there is none
+    public static Opened openLast(AofFiles files, byte[] emptyBase, AofChecksum checksum)
+            throws IOException {
+        var opened = new Opened(files, files.openLast(emptyBase), checksum);
+        // The mark may be from before the files were truncated on purpose.
+        try (SyncedMark mark = files.syncedMark()) {
+            if (mark.read() != null && files.recordSynced(mark, checksum.bytes())) {
+                mark.sync();
+            }
+        } catch (IOException e) {
+            opened.discard();
+            throw e;
+        }
+        return opened;
     }
 
     /// Creates an increment that is not valid before its base is in place. May wait for the disk.
-    ///
-    /// @param loaded whether the node's data contains that of older files; if not, they are kept
-    public static Opened openFirst(AofFiles files, boolean loaded) throws IOException {
-        find(files, loaded);
-        return opened(files, files.startWaiting());
-    }
-
-    private static Opened opened(AofFiles files, Disk.OpenFile file) throws IOException {
-        return new Opened(files, file, file.size());
+    public static Opened openFirst(AofFiles files, Previous previous) throws IOException {
+        find(files, previous);
+        return new Opened(files, files.startWaiting(), new AofChecksum());
     }
 
     /// Starts to write what is logged from now on.
@@ -147,12 +169,11 @@ public final class AofLog {
 
     /// Replaces all files by a new base, while none is being written. May wait for the disk.
     ///
-    /// @param loaded whether the node's data contains that of older files; if not, they are kept
     /// @return size in bytes of all files that would be loaded then
-    public static long replaceAll(AofFiles files, boolean loaded, Path finished, boolean rdb)
+    public static long replaceAll(AofFiles files, Previous previous, NewBase finished)
             throws IOException {
-        find(files, loaded);
-        files.installBase(finished, rdb, 0);
+        find(files, previous);
+        files.installBase(finished, 0);
         return files.totalBytes();
     }
 
@@ -161,14 +182,19 @@ public final class AofLog {
         files.deleteHistory();
     }
 
-    private static void find(AofFiles files, boolean loaded) throws IOException {
+    private static void find(AofFiles files, Previous previous) throws IOException {
+        if (previous == Previous.DAMAGED) {
+            files.moveDamagedAside();
+            return;
+        }
         try {
             files.find();
-            if (!loaded) {
-                files.moveAside();
-            }
-        } catch (ManifestException e) {
-            throw new IOException("manifest: " + e.brief(), e);
+        } catch (DamagedFileException e) {
+            LOG.error("the append-only file is damaged reason=\"{}\"", e.getMessage());
+            files.moveDamagedAside();
+        }
+        if (previous == Previous.NOT_LOADED) {
+            files.moveAside();
         }
     }
 
@@ -180,25 +206,30 @@ public final class AofLog {
         perform(
                 (files, appender) -> {
                     appender.sync();
-                    appender.switchTo(files.startIncrement()).close();
+                    appender.switchTo(files.startIncrement(appender.sum())).close();
                 },
                 onDone);
+        noteOffset();
+    }
+
+    /// Records the offset of the log in the increment. A new increment needs that even if no write follows, because a base of commands
+    /// does not say where it stands in the replication history.
+    public void noteOffset() {
+        feed.noteEnd();
     }
 
     /// Moves a new base into place. It replaces everything before the increment that is being written.
     ///
-    /// @param finished the base, complete and on disk
-    /// @param rdb whether it is an RDB file
     /// @param first whether the increment was waiting for its first base
-    public void installBase(Path finished, boolean rdb, boolean first, Done onDone) {
+    public void installBase(NewBase finished, boolean first, Done onDone) {
         perform(
                 (files, appender) -> {
+                    // The increment says where the base stands in the replication history.
+                    appender.sync();
                     if (first) {
-                        // The increment is valid from here on, so it must be on disk.
-                        appender.sync();
-                        files.installFirst(finished, rdb);
+                        files.installFirst(finished);
                     } else {
-                        files.installBase(finished, rdb, 1);
+                        files.installBase(finished, 1);
                     }
                     appender.trust();
                 },
@@ -208,6 +239,19 @@ public final class AofLog {
     /// Deletes obsolete files.
     public void deleteHistory(Done onDone) {
         perform((files, _) -> files.deleteHistory(), onDone);
+    }
+
+    /// Lists what the files must contain now. The list is empty while they cannot be written.
+    public void listExpected(Consumer<List<ExpectedFile>> onDone) {
+        var found = new AtomicReference<>(List.<ExpectedFile>of());
+        writer.perform(
+                (files, appender) -> found.set(files.expected(appender.sum())),
+                _ -> loop.execute(() -> onDone.accept(requireNonNull(found.get()))));
+    }
+
+    /// The files were found damaged, so they need a new base.
+    public void distrust() {
+        writer.perform((_, appender) -> appender.distrust(), _ -> {});
     }
 
     /// Makes everything logged so far durable.
@@ -256,6 +300,11 @@ public final class AofLog {
             syncHeldOff = held;
             writer.holdSyncOff(held);
         }
+    }
+
+    /// @param wanted whether a [SyncedMark] is kept
+    public void recordSyncs(boolean wanted) {
+        writer.recordSyncs(wanted);
     }
 
     private boolean isAlways() {

@@ -107,6 +107,7 @@ final class AofWriter implements AutoCloseable {
 
     private volatile FsyncPolicy policy;
     private volatile boolean syncHeldOff;
+    private volatile boolean recordsSyncs;
     private volatile Progress progress;
 
     // Used by the loop only.
@@ -118,6 +119,8 @@ final class AofWriter implements AutoCloseable {
     private String loggedFailure = "";
     private long loggedNs;
     private final SyncSchedule schedule = new SyncSchedule();
+    private final SyncedMark mark;
+    private final SyncSchedule markSchedule = new SyncSchedule();
 
     /// Starts the thread. An exception that ends it counts as one of the caller's thread, and so ends the node.
     ///
@@ -130,6 +133,7 @@ final class AofWriter implements AutoCloseable {
             Runnable onProgress) {
         this.files = files;
         this.appender = appender;
+        this.mark = files.syncedMark();
         this.policy = policy;
         this.onProgress = onProgress;
         progress = observe(false);
@@ -221,6 +225,14 @@ final class AofWriter implements AutoCloseable {
         }
     }
 
+    /// @param wanted whether each sync is recorded in the [SyncedMark] before it is reported
+    void recordSyncs(boolean wanted) {
+        if (wanted != recordsSyncs) {
+            recordsSyncs = wanted;
+            hand(new Item.Wake());
+        }
+    }
+
     /// {@return what was written and synced so far}
     Progress progress() {
         return progress;
@@ -288,7 +300,7 @@ final class AofWriter implements AutoCloseable {
     }
 
     private void closeFiles() {
-        try {
+        try (mark) {
             appender.close();
         } catch (IOException e) {
             failure = reason(e);
@@ -348,11 +360,13 @@ final class AofWriter implements AutoCloseable {
         if (failure != null) {
             return RETRY_MS;
         }
-        if (awaitsSync()) {
-            long leftNs = schedule.leftNs(System.nanoTime());
-            return Math.max(0, TimeUnit.NANOSECONDS.toMillis(leftNs) + 1);
-        }
-        return FOREVER_MS;
+        return Math.min(
+                awaitsSync() ? leftMs(schedule) : FOREVER_MS,
+                markSchedule.isWaiting() ? leftMs(markSchedule) : FOREVER_MS);
+    }
+
+    private static long leftMs(SyncSchedule next) {
+        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(next.leftNs(System.nanoTime())) + 1);
     }
 
     private void perform(Item.Work work) {
@@ -361,6 +375,7 @@ final class AofWriter implements AutoCloseable {
         if (problem == null) {
             try {
                 work.job().run(files, appender);
+                recordSync();
             } catch (IOException e) {
                 problem = reason(e);
                 LOG.warn("append-only file operation failed reason=\"{}\"", problem);
@@ -385,6 +400,8 @@ final class AofWriter implements AutoCloseable {
                 appender.writeBackIfDue();
             }
             files.settle();
+            recordSync();
+            syncMark(last);
             recovered();
         } catch (IOException e) {
             failed(e);
@@ -393,6 +410,21 @@ final class AofWriter implements AutoCloseable {
             schedule.synced();
         }
         tell(false);
+    }
+
+    private void recordSync() throws IOException {
+        if (recordsSyncs && files.recordSynced(mark, appender.syncedBytes())) {
+            markSchedule.came(System.nanoTime());
+        }
+    }
+
+    /// No reply waits for this sync: the mark survives the end of the process without it.
+    private void syncMark(boolean last) throws IOException {
+        if (markSchedule.isWaiting() && (last || markSchedule.leftNs(System.nanoTime()) <= 0)) {
+            tell(false);
+            mark.sync();
+            markSchedule.synced();
+        }
     }
 
     private void syncGroup() throws IOException {

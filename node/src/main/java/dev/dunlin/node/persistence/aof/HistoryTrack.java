@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.aof;
 
+import dev.dunlin.formats.aof.AofChecksum;
 import dev.dunlin.node.replication.ReplicationId;
 import dev.dunlin.node.replication.SnapshotCut;
 import java.util.Optional;
@@ -21,6 +22,10 @@ public final class HistoryTrack {
     /// Whether commands count from here on. After a base they do not: another server may have written them, which marks nothing.
     private boolean marked;
 
+    /// Whether a line of the current file is not where it was written. A later checksum line in its place ends that: the node has
+    /// started from the edited file, and has marked the history with which it went on.
+    private boolean shifted;
+
     private boolean edited;
 
     /// Takes over what the base says of itself.
@@ -33,6 +38,7 @@ public final class HistoryTrack {
     /// The commands of the next file begin at `start`.
     public void beginFile(long start) {
         position = start;
+        edited |= shifted;
     }
 
     /// There is an annotation at `start`.
@@ -43,8 +49,11 @@ public final class HistoryTrack {
         if (mark == null) {
             count(start);
             offset += HistoryMark.gapBytes(text);
+            if (AofChecksum.isLine(text)) {
+                shifted = !AofChecksum.isInPlace(text, start);
+            }
         } else {
-            edited |= mark.position() != start;
+            shifted |= mark.position() != start;
             id = mark.id();
             offset = mark.offset();
             marked = true;
@@ -66,11 +75,16 @@ public final class HistoryTrack {
         offset += end - position;
     }
 
+    /// {@return whether bytes were added to the current file or removed from it, so that its later checksum lines do not count}
+    public boolean isShifted() {
+        return shifted;
+    }
+
     /// {@return the position in the history, or empty when it is not known}
     ///
     /// @param streamDb the database that the last command has left selected
     public Optional<SnapshotCut> cut(int streamDb) {
-        return edited || id.equals(ReplicationId.NONE)
+        return edited || shifted || id.equals(ReplicationId.NONE)
                 ? Optional.empty()
                 : Optional.of(new SnapshotCut(id, offset, streamDb));
     }

@@ -40,6 +40,14 @@ public final class IncarnationFile {
         return random.nextLong(1, 1_000_000_000_000_000_000L);
     }
 
+    public Path path() {
+        return file;
+    }
+
+    public boolean exists() {
+        return disk.exists(file);
+    }
+
     /// {@return the content, or null when the file is missing or incomplete}
     public @Nullable Content read() throws IOException {
         if (!disk.exists(file)) {

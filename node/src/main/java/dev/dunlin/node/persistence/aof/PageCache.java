@@ -13,7 +13,7 @@ import java.nio.file.Path;
 /// It has a descriptor of its own, because Java does not show that of a channel. An error of the disk is still reported to the channel.
 ///
 /// Thread: the one that owns the file.
-final class PageCache implements AutoCloseable {
+public final class PageCache implements AutoCloseable {
     private static final boolean LINUX = System.getProperty("os.name", "").equals("Linux");
     private static final int O_RDONLY_CLOEXEC = 0x80000;
     private static final int POSIX_FADV_DONTNEED = 4;
@@ -27,7 +27,7 @@ final class PageCache implements AutoCloseable {
 
     private int descriptor;
 
-    PageCache(Path file) {
+    public PageCache(Path file) {
         descriptor = LINUX ? open(file) : NONE;
     }
 
@@ -46,7 +46,7 @@ final class PageCache implements AutoCloseable {
     }
 
     /// Starts to write the dirty pages of a range to the disk, and frees the clean ones.
-    void release(long from, long to) {
+    public void release(long from, long to) {
         if (descriptor >= 0 && from < to) {
             Calls.FADVISE.call(descriptor, from, to - from, POSIX_FADV_DONTNEED, 0, 0);
         }

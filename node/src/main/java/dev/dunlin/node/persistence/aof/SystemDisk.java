@@ -86,7 +86,20 @@ public final class SystemDisk implements Disk {
         }
     }
 
-    private record ChannelFile(FileChannel channel, PageCache cache) implements OpenFile {
+    private static final class ChannelFile implements OpenFile {
+        private static final long UNKNOWN = -1;
+
+        private final FileChannel channel;
+        private final PageCache cache;
+
+        /// The position of the channel. Asking for it would be a system call for each write.
+        private long at;
+
+        ChannelFile(FileChannel channel, PageCache cache) {
+            this.channel = channel;
+            this.cache = cache;
+        }
+
         @Override
         public long size() throws IOException {
             return channel.size();
@@ -97,14 +110,19 @@ public final class SystemDisk implements Disk {
             if (buffers.length == 1) {
                 return channel.write(buffers[0], position);
             }
-            if (channel.position() != position) {
+            boolean elsewhere = at != position;
+            at = UNKNOWN;
+            if (elsewhere) {
                 channel.position(position);
             }
-            return channel.write(buffers);
+            long written = channel.write(buffers);
+            at = position + written;
+            return written;
         }
 
         @Override
         public void truncate(long size) throws IOException {
+            at = UNKNOWN;
             channel.truncate(size);
         }
 

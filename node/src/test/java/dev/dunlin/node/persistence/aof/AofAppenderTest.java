@@ -3,6 +3,7 @@ package dev.dunlin.node.persistence.aof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.formats.aof.AofChecksum;
 import io.netty.buffer.Unpooled;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,8 @@ class AofAppenderTest {
         var data = new byte[23 * MIB];
         new SplittableRandom(1).nextBytes(data);
 
-        try (var appender = new AofAppender(new SystemDisk().open(file, true), 0, 0)) {
+        try (var appender =
+                new AofAppender(new SystemDisk().open(file, true), new AofChecksum(), 0)) {
             for (int mib = 1; mib <= 23; mib++) {
                 appender.add(
                         AofBatch.of(
@@ -36,6 +38,12 @@ class AofAppenderTest {
             assertThat(appender.syncedOffset()).isEqualTo(23);
         }
 
-        assertThat(Arrays.mismatch(Files.readAllBytes(file), data)).isEqualTo(-1);
+        byte[] written = Files.readAllBytes(file);
+        assertThat(written).hasSize(23 * (MIB + AofChecksum.LINE_BYTES));
+        for (int mib = 0; mib < 23; mib++) {
+            int at = mib * (MIB + AofChecksum.LINE_BYTES);
+            assertThat(Arrays.equals(written, at, at + MIB, data, mib * MIB, (mib + 1) * MIB))
+                    .isTrue();
+        }
     }
 }

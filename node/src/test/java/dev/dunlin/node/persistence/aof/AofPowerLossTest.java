@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.testkit.Repetition;
+import dev.dunlin.formats.aof.AofChecksum;
 import dev.dunlin.formats.aof.AofFormatException;
 import dev.dunlin.formats.aof.AofManifest.AofFile;
 import dev.dunlin.formats.aof.AofReader;
 import dev.dunlin.formats.aof.CommandBlock;
+import dev.dunlin.formats.aof.FileSum;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayInputStream;
@@ -17,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +59,7 @@ class AofPowerLossTest {
             files = new AofFiles(disk, HOME, "appendonlydir", "appendonly.aof");
             files.find();
             Disk.OpenFile file = files.openLast(new byte[0]);
-            appender = new AofAppender(file, file.size(), 0);
+            appender = new AofAppender(file, new AofChecksum(), 0);
         }
 
         void step() {
@@ -115,7 +118,7 @@ class AofPowerLossTest {
                 return;
             }
             try {
-                Disk.OpenFile next = files.startIncrement();
+                Disk.OpenFile next = files.startIncrement(appender.sum());
                 appender.switchTo(next).close();
                 int later = random.nextInt(3);
                 for (int i = 0; i < later; i++) {
@@ -123,8 +126,7 @@ class AofPowerLossTest {
                     flush(policy == FsyncPolicy.ALWAYS);
                 }
                 Path temporary = HOME.resolve("temp-base");
-                writeBase(temporary, cut);
-                files.installBase(temporary, false, 1);
+                files.installBase(writeBase(temporary, cut), 1);
                 appender.trust();
                 promised = Math.max(promised, cut);
                 files.deleteHistory();
@@ -133,7 +135,7 @@ class AofPowerLossTest {
             }
         }
 
-        private void writeBase(Path path, long cut) throws IOException {
+        private NewBase writeBase(Path path, long cut) throws IOException {
             String text = "*2\r\n$4\r\nBASE\r\n$" + (cut + "").length() + "\r\n" + cut + "\r\n";
             ByteBuffer[] bytes = {ByteBuffer.wrap(text.getBytes(ISO_8859_1))};
             try (Disk.OpenFile file = disk.open(path, true)) {
@@ -143,6 +145,7 @@ class AofPowerLossTest {
                 }
                 file.sync();
             }
+            return new NewBase(path, false, FileSum.of(bytes[0].array()));
         }
     }
 
@@ -162,6 +165,11 @@ class AofPowerLossTest {
         long last = 0;
         for (AofFile file : toLoad) {
             byte[] content = disk.read(files.path(file), Integer.MAX_VALUE);
+            if (file.sum() instanceof FileSum sum && !mayBeDamaged) {
+                assertThat(FileSum.of(Arrays.copyOf(content, (int) sum.bytes())))
+                        .as("%s, sum of %s", what, file)
+                        .isEqualTo(sum);
+            }
             var reader =
                     new AofReader(
                             Channels.newChannel(new ByteArrayInputStream(content)),

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.testkit.Await;
+import dev.dunlin.formats.aof.AofChecksum;
 import dev.dunlin.formats.replication.RespText;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -24,16 +25,19 @@ class AofWriterTest {
 
     private final SimDisk disk = new SimDisk(new SplittableRandom(1));
     private long offset;
+    private long fileBytes;
 
     private AofWriter start(FsyncPolicy policy) throws Exception {
         var files = new AofFiles(disk, HOME, "d", "a");
         Disk.OpenFile file = files.openLast(new byte[0]);
-        return new AofWriter("aof-test", files, new AofAppender(file, 0, 0), policy, () -> {});
+        return new AofWriter(
+                "aof-test", files, new AofAppender(file, new AofChecksum(), 0), policy, () -> {});
     }
 
     private AofBatch batch() {
         ByteBuf bytes = Unpooled.copiedBuffer(RespText.resp("SET", "k" + offset, "v"), ISO_8859_1);
         offset += bytes.readableBytes();
+        fileBytes += bytes.readableBytes() + AofChecksum.LINE_BYTES;
         return AofBatch.of(List.of(bytes), offset);
     }
 
@@ -44,7 +48,7 @@ class AofWriterTest {
             assertThat(writer.appendNow(batch)).isFalse();
             writer.append(batch);
             Await.until("it is on disk", () -> writer.progress().syncedOffset() == offset);
-            assertThat(bytesAfterPowerLoss()).isEqualTo(offset);
+            assertThat(bytesAfterPowerLoss()).isEqualTo(fileBytes);
         }
     }
 
@@ -58,9 +62,9 @@ class AofWriterTest {
         try (AofWriter writer = start(FsyncPolicy.EVERYSEC)) {
             Await.until("the batch is taken", () -> writer.appendNow(batch()));
             assertThat(writer.progress().writtenOffset()).isEqualTo(offset);
-            assertThat(disk.afterKill().size(HOME.resolve("d/a.1.incr.aof"))).isEqualTo(offset);
+            assertThat(disk.afterKill().size(HOME.resolve("d/a.1.incr.aof"))).isEqualTo(fileBytes);
             Await.until("it is on disk", () -> writer.progress().syncedOffset() == offset);
-            assertThat(bytesAfterPowerLoss()).isEqualTo(offset);
+            assertThat(bytesAfterPowerLoss()).isEqualTo(fileBytes);
         }
     }
 
@@ -82,7 +86,7 @@ class AofWriterTest {
             Await.until("it is written", () -> writer.progress().writtenOffset() == offset);
             assertThat(writer.progress().suspect()).isFalse();
         }
-        assertThat(bytesAfterPowerLoss()).isEqualTo(offset);
+        assertThat(bytesAfterPowerLoss()).isEqualTo(fileBytes);
     }
 
     @Test
@@ -113,13 +117,13 @@ class AofWriterTest {
             }
         }
         byte[] file = disk.afterKill().read(HOME.resolve("d/a.1.incr.aof"), Integer.MAX_VALUE);
-        assertThat(file).hasSize((int) offset);
+        assertThat(file).hasSize((int) fileBytes);
         long expected = 0;
         String text = new String(file, ISO_8859_1);
         for (int at = 0; at < text.length(); ) {
             String command = RespText.resp("SET", "k" + expected, "v");
             assertThat(text.startsWith(command, at)).as("at %s", at).isTrue();
-            at += command.length();
+            at += command.length() + AofChecksum.LINE_BYTES;
             expected += command.length();
         }
     }

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.persistence;
+
+import dev.dunlin.node.observe.InfoFacts;
+import org.jspecify.annotations.Nullable;
+
+/// What the node knows about damage to its files.
+///
+/// Thread: owned by the node's loop.
+public final class FileHealth {
+    /// Also read by the thread that joins the cluster.
+    private volatile @Nullable String damage;
+
+    private long checks;
+    private long findings;
+
+    /// The files could not be loaded. The node goes on without data, and leaves them as they are until [#repaired].
+    void awaitRepair(String reason) {
+        damage = reason;
+        findings++;
+    }
+
+    /// The data set of the primary was loaded.
+    public void repaired() {
+        damage = null;
+    }
+
+    /// {@return what is wrong with the files while the node waits for a full sync, or else null}
+    public @Nullable String damage() {
+        return damage;
+    }
+
+    /// A background check has found damage.
+    void found() {
+        findings++;
+    }
+
+    /// A background check has ended.
+    void checked() {
+        checks++;
+    }
+
+    InfoFacts.Files facts() {
+        return new InfoFacts.Files(checks, findings, damage != null);
+    }
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.persistence.aof;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.dunlin.formats.aof.AofChecksum;
+import dev.dunlin.formats.aof.AofManifest.AofFile;
+import dev.dunlin.formats.aof.AofVerifier;
+import dev.dunlin.formats.aof.FileSum;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Verifies the checksums of an append-only file before it is loaded, and continues them afterwards.
+///
+/// Files of Redis and of earlier releases have none. They get checksums once they have been loaded.
+///
+/// Thread: the one that loads the files.
+public final class LoadChecksums {
+    private final AofFiles files;
+    private final Map<String, AofChecksum> byName = new HashMap<>();
+
+    public LoadChecksums(AofFiles files) {
+        this.files = files;
+    }
+
+    /// Reads all files, and changes nothing.
+    ///
+    /// @throws DamagedFileException when a checksum does not match, or the disk cannot read a part of a file
+    public void verifyAll() throws IOException {
+        for (AofFile file : files.manifest().toLoad()) {
+            byName.put(file.name(), verify(file, file.sum()));
+        }
+    }
+
+    private AofChecksum verify(AofFile file, @Nullable FileSum expected) throws IOException {
+        Path path = files.path(file);
+        try (FileChannel channel = FileChannel.open(path)) {
+            try {
+                return AofVerifier.verify(channel, expected);
+            } catch (IOException e) {
+                throw new DamagedFileException(
+                        "the append only file "
+                                + path
+                                + " is damaged: "
+                                + e.getMessage()
+                                + ". "
+                                + (expected == null ? fixAdvice() : editAdvice()));
+            }
+        }
+    }
+
+    private String fixAdvice() {
+        return "Restore a backup. To load only the writes before the damage, make a copy and run dunlin-node check-aof --fix "
+                + files.manifestPath();
+    }
+
+    private String editAdvice() {
+        return "Restore a backup. If you have changed this file on purpose, delete the first line of "
+                + files.manifestPath();
+    }
+
+    /// Passes the checksums of the loaded files on to the manifest.
+    ///
+    /// @return that of the last increment, or a new one if there is no increment
+    public AofChecksum adopt() throws IOException {
+        for (AofFile file : files.manifest().toLoad()) {
+            if (checksumOf(file).bytes() != files.size(file)) {
+                // The load has cut off an incomplete end.
+                byName.put(file.name(), verify(file, null));
+            }
+            files.noteSum(file, checksumOf(file).sum());
+        }
+        AofFile last = files.manifest().lastIncrement();
+        return last == null ? new AofChecksum() : checksumOf(last);
+    }
+
+    private AofChecksum checksumOf(AofFile file) {
+        return requireNonNull(byName.get(file.name()));
+    }
+}
