@@ -322,6 +322,7 @@ class ArchitectureTest {
                     "lossless.CommitLatency",
                     "lossless.CommitWaits",
                     "lossless.StopLimit",
+                    "lossless.UncommittedKeys",
                     "persistence.SavePoints",
                     "persistence.SaveTries",
                     "persistence.aof.GroupCommit",

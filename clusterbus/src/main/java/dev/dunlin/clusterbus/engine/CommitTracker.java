@@ -3,12 +3,15 @@ package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.InSyncView;
 import dev.dunlin.clusterbus.model.Member;
+import dev.dunlin.clusterbus.model.ShardRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Works out how much of a primary's replication log is committed: acknowledged by the primary and by every awaited replica. It also
 /// finds the replicas that should leave or join the in-sync set; [InSyncSet] decides on them.
+///
+/// With fewer than `min-copies` members, only the log that this leadership has inherited is committed.
 ///
 /// Thread: the data node's. It is pure, so the simulation runs it too. Acknowledgements of known replicas allocate nothing.
 public final class CommitTracker {
@@ -18,11 +21,24 @@ public final class CommitTracker {
     /// A replica that makes progress may be this many times later than one that makes none.
     private static final int SLOW_FACTOR = 10;
 
+    /// Why a primary commits no more writes, although it holds its term.
+    public enum Stall {
+        NONE,
+        /// Fewer than `min-copies` members acknowledge.
+        COPIES,
+        /// Its own append-only file cannot be written, or its disk hangs.
+        DISK
+    }
+
     private static final class Replica {
         final Member member;
         boolean awaited;
         boolean connected;
         boolean needsFullSync;
+
+        /// Whether the last report named it as late or absent.
+        boolean holdsUp;
+
         long acknowledged = NOTHING;
         long progressMs;
 
@@ -40,15 +56,16 @@ public final class CommitTracker {
     }
 
     private final List<Replica> replicas = new ArrayList<>();
+    private final DiskWatch disk = new DiskWatch();
     private InSyncView.@Nullable Leadership leadership;
     private long serial;
+    private boolean lossless;
 
-    /// The end of the log when the leadership began. Earlier terms may have committed all of it.
+    /// The end of the log when the leadership or the mode began. Clients may have seen all of it.
     private long inheritedOffset;
 
     private long ownOffset = NOTHING;
     private long committed = NOTHING;
-    private long committedWithCopies = NOTHING;
 
     /// Takes a new view, or a new incarnation of this node.
     ///
@@ -61,9 +78,12 @@ public final class CommitTracker {
             inheritedOffset = logOffset;
             ownOffset = NOTHING;
             committed = NOTHING;
-            committedWithCopies = NOTHING;
+            disk.reset();
+        } else if (!lossless) {
+            inheritedOffset = logOffset;
         }
         leadership = next;
+        lossless = view.lossless();
         serial = view.serial();
         if (next == null) {
             return;
@@ -88,9 +108,33 @@ public final class CommitTracker {
         return committed;
     }
 
-    /// {@return the same, but it does not rise while the set has fewer than `min-copies` members}
-    public long committedWithCopies() {
-        return committedWithCopies;
+    /// {@return why writes must be refused, as of the last view and the last [#status]}
+    public Stall stall() {
+        if (leadership == null || !lossless) {
+            return Stall.NONE;
+        }
+        if (disk.isStuck()) {
+            return Stall.DISK;
+        }
+        ShardRecord written = leadership.written();
+        int copies = written.members().size();
+        for (Replica replica : replicas) {
+            if (replica.holdsUp && written.members().contains(replica.member)) {
+                copies--;
+            }
+        }
+        return leadership.hasEnoughCopies() && copies >= written.copiesMin()
+                ? Stall.NONE
+                : Stall.COPIES;
+    }
+
+    /// Takes note of this node's disk. Call this before each [#status].
+    ///
+    /// @param syncedOffset up to where the append-only file is synced
+    public void observeDisk(DiskWatch.State state, long syncedOffset, long logOffset, long nowMs) {
+        if (leadership != null && lossless) {
+            disk.observe(state, ownOffset < logOffset, syncedOffset, leadership.lagMs(), nowMs);
+        }
     }
 
     /// This node has the log up to `offset`, as durably as `appendfsync` demands.
@@ -130,7 +174,7 @@ public final class CommitTracker {
 
     /// A replica needs a full sync, which deletes its data.
     ///
-    /// @return whether it may get one now. A member may not, and is reported as late so that it is dropped
+    /// @return whether it may get one now. A member may not, and is reported as outdated so that it is dropped
     public boolean allowsFullSync(Member member) {
         Replica replica = find(member);
         if (replica == null || !replica.awaited) {
@@ -156,24 +200,43 @@ public final class CommitTracker {
         var absent = new ArrayList<Member>();
         var caughtUp = new ArrayList<Member>();
         var near = new ArrayList<Member>();
+        var outdated = new ArrayList<Member>();
+        var candidates = new ArrayList<Member>();
         for (Replica replica : replicas) {
             measure(replica, logOffset, lagMs, nowMs);
+            replica.holdsUp =
+                    replica.awaited && (replica.needsFullSync || isLate(replica, lagMs, nowMs));
             if (!replica.awaited) {
                 if (nowMs < replica.nearUntilMs) {
                     near.add(replica.member);
                 }
-            } else if (replica.needsFullSync || isLate(replica, lagMs, nowMs)) {
+            } else if (replica.holdsUp) {
                 boolean seen =
                         replica.connected
                                 || replica.needsFullSync
                                 || replica.acknowledged != NOTHING;
                 (seen ? late : absent).add(replica.member);
+                if (replica.needsFullSync) {
+                    outdated.add(replica.member);
+                }
             } else if (replica.connected
                     && replica.acknowledged >= Math.max(committed, inheritedOffset)) {
                 caughtUp.add(replica.member);
+                if (disk.isStuck() && replica.acknowledged >= logOffset) {
+                    candidates.add(replica.member);
+                }
             }
         }
-        return new InSyncStatus(incarnation, acknowledges, serial, late, absent, caughtUp, near);
+        return new InSyncStatus(
+                incarnation,
+                acknowledges,
+                serial,
+                late,
+                absent,
+                outdated,
+                caughtUp,
+                near,
+                candidates);
     }
 
     private static void measure(Replica replica, long logOffset, long lagMs, long nowMs) {
@@ -207,10 +270,10 @@ public final class CommitTracker {
                 common = Math.min(common, replica.acknowledged);
             }
         }
-        committed = Math.max(committed, common);
-        if (leadership.hasEnoughCopies()) {
-            committedWithCopies = committed;
+        if (!leadership.hasEnoughCopies()) {
+            common = Math.min(common, inheritedOffset);
         }
+        committed = Math.max(committed, common);
     }
 
     private Replica findOrAdd(Member member, long logOffset, long nowMs) {

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// Drops members from the in-sync set of our shard, and lets replicas join it.
 ///
 /// - The primary waits for a member until the record without it is written.
+/// - A late member stays if the set would fall below `min-copies`. Nothing is committed without it, so it can still be elected. It is
+///   dropped only for a full sync, or when an operator releases it.
 /// - It waits for a joining replica first. The record with it is proposed when it has everything that is committed.
 /// - A member that has not connected in this leadership may be a former primary that still serves reads. It is dropped only after we
 ///   have held the lease for as long as the other node's lease can last.
@@ -69,8 +71,11 @@ final class InSyncSet {
                     core.inSync.late().contains(member)
                             || (core.inSync.absent().contains(member)
                                     && core.nowMs >= absentUntilMs);
+            boolean stays =
+                    record.members().size() <= record.copiesMin()
+                            && !core.inSync.outdated().contains(member);
             boolean leaves = departures.contains(member.node()) && core.nowMs >= absentUntilMs;
-            if ((late || leaves) && !member.node().equals(core.myself().id())) {
+            if (((late && !stays) || leaves) && !member.node().equals(core.myself().id())) {
                 core.warn(
                         "dropping a member of the in-sync set node="
                                 + member.node()

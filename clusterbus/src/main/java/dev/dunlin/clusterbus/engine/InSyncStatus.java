@@ -11,22 +11,26 @@ import java.util.List;
 /// @param serial that of the [InSyncView] that the lists rest on
 /// @param late awaited replicas that hold up the commit for too long, have disconnected, or need a full sync
 /// @param absent awaited replicas that have not connected in time since this node won its term
+/// @param outdated those of `late` that need a full sync
 /// @param caughtUp awaited replicas that have everything that is committed
 /// @param near other replicas that keep up with the writes
+/// @param candidates empty unless this node's disk is stuck; then the awaited replicas that have acknowledged its whole log
 public record InSyncStatus(
         long incarnation,
         boolean acknowledges,
         long serial,
         List<Member> late,
         List<Member> absent,
+        List<Member> outdated,
         List<Member> caughtUp,
-        List<Member> near) {
+        List<Member> near,
+        List<Member> candidates) {
     /// The status before the first report. No member has this incarnation.
     public static final InSyncStatus UNKNOWN = of(0, false);
 
     /// {@return the status of a node without leadership}
     public static InSyncStatus of(long incarnation, boolean acknowledges) {
-        return new InSyncStatus(
-                incarnation, acknowledges, -1, List.of(), List.of(), List.of(), List.of());
+        List<Member> none = List.of();
+        return new InSyncStatus(incarnation, acknowledges, -1, none, none, none, none, none, none);
     }
 }

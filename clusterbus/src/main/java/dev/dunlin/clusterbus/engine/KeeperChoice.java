@@ -42,6 +42,24 @@ final class KeeperChoice {
         return chosen;
     }
 
+    /// {@return whether a majority of each list of keepers seems to be up}
+    static boolean areReachable(ShardRecord record, ClusterTable table) {
+        return isReachable(record.keepers(), table)
+                && (record.nextKeepers().isEmpty() || isReachable(record.nextKeepers(), table));
+    }
+
+    private static boolean isReachable(List<NodeId> nodes, ClusterTable table) {
+        long reachable =
+                nodes.stream()
+                        .map(table::find)
+                        .filter(node ->
+                                node != null
+                                        && (node.isMyself()
+                                                || !node.has(NodeFlags.PFAIL | NodeFlags.FAIL)))
+                        .count();
+        return reachable > nodes.size() / 2;
+    }
+
     /// Does what is due. Called at the end of every step of the engine.
     void step() {
         ShardRecord record = terms.changeable();

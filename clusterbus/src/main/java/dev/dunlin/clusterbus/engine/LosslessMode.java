@@ -2,8 +2,6 @@
 package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.InSyncView;
-import dev.dunlin.clusterbus.model.NodeFlags;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import java.util.List;
 
@@ -112,9 +110,7 @@ final class LosslessMode {
         if (record == null) {
             return CommandResult.error("This shard is not in lossless mode");
         }
-        boolean hasKeepers =
-                isReachable(record.keepers())
-                        && (record.nextKeepers().isEmpty() || isReachable(record.nextKeepers()));
+        boolean hasKeepers = KeeperChoice.areReachable(record, core.table);
         Node primary = core.myself().primary;
         boolean isLed =
                 terms.changeable() != null
@@ -137,18 +133,6 @@ final class LosslessMode {
                         hasKeepers ? List.of() : keepers.choose(),
                         this::takeOver));
         return CommandResult.OK;
-    }
-
-    private boolean isReachable(List<NodeId> nodes) {
-        long reachable =
-                nodes.stream()
-                        .map(core.table::find)
-                        .filter(node ->
-                                node != null
-                                        && (node.isMyself()
-                                                || !node.has(NodeFlags.PFAIL | NodeFlags.FAIL)))
-                        .count();
-        return reachable > nodes.size() / 2;
     }
 
     private void takeOver(ShardRecord record) {

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// has restarted too.
 ///
 /// In lossless mode the primary must also win a term, and so must one that has lost its term. It compares its data only with
-/// members of the in-sync set, to avoid a full sync. If it is not a member itself, it declares itself failed.
+/// members of the in-sync set, to avoid a full sync. If it is not a member itself, it declares itself failed. So does one whose
+/// disk is stuck; see [DiskFailover].
 ///
 /// Legal transitions: `recovering -> primary` when no replica is ahead; `recovering -> replica` by
 /// losing its slots.
@@ -36,6 +37,7 @@ final class Recovery {
     private final Heartbeats heartbeats;
     private final WriteLease lease;
     private final Terms terms;
+    private final DiskFailover diskFailover;
 
     /// When this node last was a replica, held a term, or needed none.
     private long settledMs;
@@ -57,6 +59,7 @@ final class Recovery {
         this.heartbeats = heartbeats;
         this.lease = lease;
         this.terms = terms;
+        this.diskFailover = new DiskFailover(core, terms, lease);
         this.settledMs = core.nowMs;
         this.loggedMs = core.nowMs;
         core.recovering =
@@ -65,6 +68,9 @@ final class Recovery {
 
     /// Does what is due. Called at the end of every step of the engine.
     void step() {
+        if (diskFailover.step()) {
+            begin();
+        }
         beginIfTermIsLost();
         if (!core.recovering || core.outbox.muted()) {
             return;
@@ -75,6 +81,11 @@ final class Recovery {
         }
         if (terms.held() != null) {
             resume();
+            return;
+        }
+        if (diskFailover.isUnderWay()) {
+            core.steppingDown = true;
+            stepDown(null, false);
             return;
         }
         if (core.records.isExcluded()) {
@@ -127,10 +138,14 @@ final class Recovery {
         if (core.myself().isReplica() || terms.held() != null || !core.records.isLossless()) {
             settledMs = core.nowMs;
         } else if (!core.recovering && core.nowMs - settledMs >= core.config.leaseMs()) {
-            core.recovering = true;
-            declared = false;
-            core.topologyChanged();
+            begin();
         }
+    }
+
+    private void begin() {
+        core.recovering = true;
+        declared = false;
+        core.topologyChanged();
     }
 
     /// {@return the nodes whose data may be newer than ours and that could take over}
@@ -182,7 +197,7 @@ final class Recovery {
         if (core.nowMs < declareMs || (!declared && linkedVoters() < core.voters.quorum())) {
             return;
         }
-        if (!declared || isLogDue()) {
+        if ((!declared || isLogDue()) && !diskFailover.isUnderWay()) {
             logStepDown(newest);
         }
         lease.doubt(WriteLease.NO_EPOCH);

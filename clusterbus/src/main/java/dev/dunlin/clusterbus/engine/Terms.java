@@ -232,7 +232,8 @@ final class Terms {
         }
     }
 
-    private void giveUp() {
+    /// Ends the term or the claim. This is safe at any moment, like a restart.
+    void giveUp() {
         claim = null;
         held = null;
         pending = null;

@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.engine.CommitTracker.Stall;
 import dev.dunlin.clusterbus.model.InSyncView;
 import dev.dunlin.clusterbus.model.Member;
 import dev.dunlin.clusterbus.model.NodeId;
@@ -10,6 +11,7 @@ import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CommitTrackerTest {
@@ -26,7 +28,9 @@ class CommitTrackerTest {
         return new Member(new NodeId(String.valueOf(digit).repeat(40)), 1);
     }
 
-    private void await(boolean enoughCopies, Member... awaited) {
+    /// Applies a view in which this node and `awaited` are the members. The log ends at 100.
+    private void await(int copiesMin, Member... awaited) {
+        List<Member> members = Stream.concat(Stream.of(SELF), Stream.of(awaited)).toList();
         var record =
                 new ShardRecord(
                         new ShardId(SELF.node().value()),
@@ -34,8 +38,8 @@ class CommitTrackerTest {
                         1,
                         true,
                         SELF.node(),
-                        List.of(SELF),
-                        1,
+                        members,
+                        copiesMin,
                         List.of(SELF.node()),
                         List.of(),
                         SlotSet.ALL,
@@ -46,7 +50,7 @@ class CommitTrackerTest {
                         TERM,
                         SELF.incarnation(),
                         List.of(awaited),
-                        enoughCopies,
+                        members.size() >= copiesMin,
                         SlotSet.ALL,
                         SlotSet.ALL,
                         record,
@@ -61,7 +65,7 @@ class CommitTrackerTest {
 
     @Test
     void givenANewTerm_whenAMemberHasNotAcknowledgedUnderIt_thenNothingIsCommitted() {
-        await(true, ONE);
+        await(1, ONE);
         tracker.acknowledgedHere(100);
 
         tracker.acknowledged(ONE, TERM - 1, 100, 100, 0);
@@ -75,7 +79,7 @@ class CommitTrackerTest {
     @Test
     void
             givenNothingCommittedInThisTerm_whenAJoiningReplicaLacksInheritedWrites_thenItHasNotCaughtUp() {
-        await(true, ONE, TWO);
+        await(1, ONE, TWO);
 
         tracker.acknowledged(TWO, TERM, 99, 100, 0);
         assertThat(status(100, 0).caughtUp()).isEmpty();
@@ -86,7 +90,7 @@ class CommitTrackerTest {
 
     @Test
     void givenAMemberThatMakesProgress_whenItIsBehind_thenItIsLateOnlyMuchLaterThanASilentOne() {
-        await(true, ONE, TWO);
+        await(1, ONE, TWO);
         tracker.acknowledged(TWO, TERM, 0, 100, 0);
 
         tracker.acknowledged(ONE, TERM, 1, 100, LAG_MS);
@@ -98,7 +102,7 @@ class CommitTrackerTest {
 
     @Test
     void givenADisconnectedMember_whenThereIsNoWrite_thenItStaysUntilThereIsOne() {
-        await(true, ONE);
+        await(1, ONE);
         tracker.acknowledged(ONE, TERM, 100, 100, 0);
 
         tracker.disconnected(ONE);
@@ -109,22 +113,63 @@ class CommitTrackerTest {
 
     @Test
     void givenAMember_whenItNeedsAFullSync_thenItIsRefusedUntilItIsDropped() {
-        await(true, ONE);
+        await(1, ONE);
 
         assertThat(tracker.allowsFullSync(ONE)).isFalse();
         assertThat(status(100, 0).late()).containsExactly(ONE);
 
-        await(true);
+        await(1);
         assertThat(tracker.allowsFullSync(ONE)).isTrue();
     }
 
     @Test
-    void givenTooFewCopies_whenTheLogIsCommitted_thenWritesStillWait() {
-        await(false);
-
-        tracker.acknowledgedHere(100);
+    void givenTooFewCopies_whenThisNodeHasAWrite_thenOnlyTheInheritedLogIsCommitted() {
+        await(2);
+        tracker.acknowledgedHere(110);
 
         assertThat(tracker.committed()).isEqualTo(100);
-        assertThat(tracker.committedWithCopies()).isEqualTo(CommitTracker.NOTHING);
+        assertThat(tracker.stall()).isEqualTo(Stall.COPIES);
+    }
+
+    @Test
+    void givenThreeMembersAndTwoRequiredCopies_whenBothReplicasAreLate_thenTheCommitStalls() {
+        await(2, ONE, TWO);
+        tracker.acknowledged(ONE, TERM, 100, 100, 0);
+        status(110, LAG_MS);
+        assertThat(tracker.stall()).isEqualTo(Stall.NONE);
+
+        status(110, 2 * LAG_MS);
+        assertThat(tracker.stall()).isEqualTo(Stall.COPIES);
+
+        tracker.acknowledged(TWO, TERM, 110, 110, 2 * LAG_MS);
+        status(110, 2 * LAG_MS);
+        assertThat(tracker.stall()).isEqualTo(Stall.NONE);
+    }
+
+    @Test
+    void givenAFailingDisk_whenItLasts_thenOnlyReplicasWithTheWholeLogAreCandidates() {
+        await(1, ONE, TWO);
+        tracker.acknowledged(ONE, TERM, 110, 110, 0);
+        tracker.acknowledged(TWO, TERM, 100, 110, 0);
+        tracker.observeDisk(DiskWatch.State.FAILING, 100, 110, 0);
+        assertThat(status(110, 0).candidates()).isEmpty();
+
+        tracker.observeDisk(DiskWatch.State.FAILING, 100, 110, LAG_MS);
+
+        assertThat(status(110, LAG_MS).candidates()).containsExactly(ONE);
+        assertThat(tracker.stall()).isEqualTo(Stall.DISK);
+    }
+
+    @Test
+    void givenASlowDisk_whenItStopsMakingProgress_thenItIsStuckAfterANodeTimeout() {
+        await(1);
+        for (int i = 0; i < 3; i++) {
+            tracker.observeDisk(DiskWatch.State.WORKING, 100 + i, 110, i * 4 * LAG_MS);
+        }
+        tracker.observeDisk(DiskWatch.State.WORKING, 102, 110, 12 * LAG_MS - 1);
+        assertThat(tracker.stall()).isEqualTo(Stall.NONE);
+
+        tracker.observeDisk(DiskWatch.State.WORKING, 102, 110, 12 * LAG_MS);
+        assertThat(tracker.stall()).isEqualTo(Stall.DISK);
     }
 }

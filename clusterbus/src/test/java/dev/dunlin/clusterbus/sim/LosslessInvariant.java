@@ -13,13 +13,24 @@ import java.util.Set;
 /// The promise of lossless mode: the node that serves a slot has every acknowledged write of it. A write that a client has read counts as
 /// acknowledged.
 ///
+/// A reply shows only writes that `min-copies` nodes have stored, unless its primary has inherited them.
+///
 /// No fault excuses a loss. The promise ends only when an operator switches the mode off or accepts a loss.
 final class LosslessInvariant {
     /// The first words of every failure of this invariant.
     static final String LOSS = "an acknowledged write is lost";
 
+    /// The first words of a failure of `min-copies`.
+    static final String TOO_FEW_COPIES = "a reply shows a write with too few copies";
+
+
     private final SimCluster cluster;
     private final Map<Integer, Write> acknowledged = new HashMap<>();
+
+    private record Term(SimNode primary, long term) {}
+
+    /// For each term, how much of its log each node has ever stored.
+    private final Map<Term, Map<SimNode, Long>> stored = new HashMap<>();
 
     /// Shards whose operator has asked for asynchronous mode.
     private final Set<ShardId> switchedOff = new HashSet<>();
@@ -73,6 +84,29 @@ final class LosslessInvariant {
         }
         acknowledged.put(slot, history);
         cluster.nodes().forEach(this::check);
+    }
+
+    private static Term termOf(SimNode primary) {
+        InSyncView.Leadership leadership = primary.host.inSync.tracker.leadership();
+        return new Term(primary, leadership == null ? 0 : leadership.term());
+    }
+
+    /// `node` has a part of the log of `primary`.
+    void stored(SimNode node, SimNode primary) {
+        stored.computeIfAbsent(termOf(primary), _ -> new HashMap<>())
+                .merge(node, node.host.inSync.durableOffset(), Math::max);
+    }
+
+    /// `primary` sends a reply that shows its log up to `offset`.
+    void checkCopies(SimNode primary, long offset) {
+        ShardRecord record = primary.view().inSync().record();
+        long copies =
+                stored.getOrDefault(termOf(primary), Map.of()).values().stream()
+                        .filter(theirs -> theirs >= offset)
+                        .count();
+        if (record != null && record.lossless() && copies < record.copiesMin()) {
+            throw cluster.failure(TOO_FEW_COPIES + ": n" + primary.index + " has " + copies);
+        }
     }
 
     void check(SimNode node) {

@@ -126,7 +126,7 @@ final class LosslessMigration {
     private void prepare(long id, long copiedOffset) {
         if (target.isOver()) {
             release(target);
-        } else if (target.tracker.committedWithCopies() >= copiedOffset) {
+        } else if (target.tracker.committed() >= copiedOffset) {
             target.node.request(
                     new ClusterCommand.PrepareSlots(slots, source.node.id().value(), id),
                     _ -> release(target));

@@ -28,7 +28,9 @@ final class LosslessRaces {
                     LosslessRaces::dieWithTheInformedKeeper,
                     LosslessRaces::dieWhileChangingKeepers,
                     LosslessRaces::migrateWithoutNews,
-                    LosslessRaces::takeOverUnnoticed);
+                    LosslessRaces::takeOverUnnoticed,
+                    LosslessRaces::releaseTheSecondCopy,
+                    LosslessRaces::loseBothWithAStuckDisk);
 
     /// After this many seeds, every race has run.
     static final int COUNT = RACES.size();
@@ -176,6 +178,29 @@ final class LosslessRaces {
         cluster.isolate(primary);
         force(replica);
         cluster.runFor(leaseMs + random.nextInt(500));
+        healAndWait();
+    }
+
+    /// With `min-copies 2`, a write waits for the replica when an operator releases that replica.
+    private void releaseTheSecondCopy() {
+        primary.command(new ClusterCommand.SetDurability(true, 2));
+        cluster.runFor(100);
+        dropReplica();
+        primary.command(new ClusterCommand.ReleaseNode(replica.id().value()));
+        cluster.runFor(500);
+        // The restart ends the release.
+        cluster.kill(primary);
+    }
+
+    /// The disk of one member is stuck. Both lose power before anything is decided, and that member returns first.
+    private void loseBothWithAStuckDisk() {
+        SimNode stuck = random.nextBoolean() ? primary : replica;
+        stuck.host.inSync.diskIsStuck = true;
+        cluster.runFor(100 + random.nextInt(100));
+        cluster.powerOff(primary);
+        cluster.powerOff(replica);
+        stuck.host.inSync.diskIsStuck = false;
+        cluster.restart(stuck);
         healAndWait();
     }
 

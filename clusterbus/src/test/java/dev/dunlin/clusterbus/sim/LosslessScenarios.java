@@ -72,7 +72,7 @@ final class LosslessScenarios {
 
     private static long run(long seed, SplittableRandom random, int shards, VoterSet voters) {
         boolean syncsAlways = random.nextInt(4) != 0;
-        int copiesMin = random.nextInt(5) == 0 ? 2 : 1;
+        int copiesMin = random.nextInt(3) == 0 ? 2 : 1;
         EngineConfig config =
                 SimCluster.config(random.nextInt(5) == 0 ? 0 : 10, voters)
                         .withNodeTimeoutMs(
@@ -106,7 +106,7 @@ final class LosslessScenarios {
 
     private void fault() {
         SimNode node = faults.any();
-        switch (random.nextInt(32)) {
+        switch (random.nextInt(34)) {
             case 0, 1 -> cluster.kill(node);
             case 2 -> cluster.powerOff(node);
             case 3 -> cluster.killMidStep(node, random.nextInt(30));
@@ -135,6 +135,7 @@ final class LosslessScenarios {
             case 28 -> switchOffAndOn(node);
             case 29 -> loseRecords();
             case 30 -> relocate();
+            case 31, 32 -> stickDisk(node);
             default -> dieAfterDropping(node);
         }
     }
@@ -143,6 +144,18 @@ final class LosslessScenarios {
     private void relocate() {
         cluster.nodes()
                 .forEach(node -> node.locate(new Location(random.nextInt(4), random.nextInt(5))));
+    }
+
+    /// Half of the time, a replica fails at about the time when the primary gives up its term.
+    private void stickDisk(SimNode node) {
+        cluster.trace.say(cluster.clock, "n" + node.index, "--- disk is stuck");
+        node.host.inSync.diskIsStuck = true;
+        List<SimNode> replicas = cluster.replicasOf(node);
+        if (!replicas.isEmpty() && random.nextBoolean()) {
+            long stuckMs = node.config.leaseMs() * 3 / (syncsAlways ? 1 : 4);
+            cluster.runFor(stuckMs + random.nextInt(150));
+            hit(replicas.getFirst());
+        }
     }
 
     private void restartAll() {
@@ -155,7 +168,10 @@ final class LosslessScenarios {
 
     private void heal() {
         cluster.healAll();
-        cluster.nodes().forEach(node -> node.host.linkCut = false);
+        for (SimNode node : cluster.nodes()) {
+            node.host.linkCut = false;
+            node.host.inSync.diskIsStuck = false;
+        }
     }
 
     private void freeze(SimNode node) {

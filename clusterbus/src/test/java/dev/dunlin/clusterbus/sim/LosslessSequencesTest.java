@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
+import dev.dunlin.clusterbus.engine.CommitTracker;
+import dev.dunlin.clusterbus.engine.VoterSet;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.clusterbus.testkit.Seeds;
@@ -16,6 +18,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// One sequence of faults each, in a lossless cluster of three shards. Node 0 is the primary of slot 0 and node 3 its replica; node 1 is
 /// another primary and node 4 its replica. [LosslessInvariant] is checked all the time.
@@ -211,6 +215,81 @@ class LosslessSequencesTest {
                         cluster.runFor(random.nextInt(2_000));
                     }
                     assertHeals(cluster);
+                });
+    }
+
+    @Test
+    void givenTwoRequiredCopies_whenTheReplicaDiesAndThenThePrimarysDisk_thenTheReplicaLeads() {
+        Seeds.forEachSeed(
+                SEEDS,
+                seed -> {
+                    var cluster = LosslessScenarios.start(seed, 3, 1, SimCluster.config(), true, 2);
+                    write(cluster);
+                    cluster.kill(cluster.node(3));
+                    cluster.runFor(3_000);
+                    cluster.powerOff(cluster.node(0));
+                    cluster.restart(cluster.node(3));
+
+                    cluster.runUntil(cluster.node(3)::serves, 10, SECONDS);
+
+                    cluster.node(0).host.loseFiles();
+                    cluster.restart(cluster.node(0));
+                    assertHeals(cluster);
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1, true, 1", "3, 1, false, 1", "1, 2, true, 1", "1, 2, true, 2"})
+    void givenAPrimary_whenItsDiskIsStuck_thenAMemberTakesOverWithinTwoNodeTimeouts(
+            int shards, int replicas, boolean syncsAlways, int copiesMin) {
+        var config = SimCluster.config(10, shards == 1 ? VoterSet.ALL : VoterSet.PRIMARIES);
+        Seeds.forEachSeed(
+                SEEDS,
+                seed -> {
+                    var cluster =
+                            LosslessScenarios.start(
+                                    seed, shards, replicas, config, syncsAlways, copiesMin);
+                    SimNode old = cluster.node(0);
+                    write(cluster);
+
+                    old.host.inSync.diskIsStuck = true;
+
+                    cluster.runUntil(
+                            () -> cluster.serving(0) != null && cluster.serving(0) != old,
+                            2,
+                            SECONDS);
+                    assertHeals(cluster);
+                });
+    }
+
+    @Test
+    void givenTwoRequiredCopiesAndTwoMembers_whenThePrimarysDiskIsStuck_thenItKeepsItsTerm() {
+        var cluster = LosslessScenarios.start(1, 3, 1, SimCluster.config(), true, 2);
+        SimInSync primary = cluster.node(0).host.inSync;
+        primary.diskIsStuck = true;
+
+        cluster.runFor(5_000);
+
+        assertThat(primary.tracker.stall()).isEqualTo(CommitTracker.Stall.DISK);
+        assertThat(cluster.serving(0)).isSameAs(cluster.node(0));
+        primary.diskIsStuck = false;
+        write(cluster);
+    }
+
+    @Test
+    void givenAPrimaryThatStepsDownForItsDisk_whenItsReplicaDies_thenItServesAgain() {
+        Seeds.forEachSeed(
+                SEEDS,
+                seed -> {
+                    var cluster = start(seed);
+                    SimNode primary = cluster.node(0);
+                    primary.host.inSync.diskIsStuck = true;
+                    cluster.runUntil(() -> !primary.serves(), 2, SECONDS);
+                    cluster.kill(cluster.node(3));
+                    primary.host.inSync.diskIsStuck = false;
+
+                    cluster.runUntil(primary::serves, 10, SECONDS);
+                    write(cluster);
                 });
     }
 

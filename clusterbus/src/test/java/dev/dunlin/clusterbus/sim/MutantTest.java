@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Shows that the simulation of lossless mode can fail: each known mistake must lose an acknowledged write, or let two nodes serve a slot.
+/// Shows that the simulation of lossless mode can fail: each known mistake must lose an acknowledged write, show one with too few copies,
+/// or let two nodes serve a slot.
 class MutantTest {
     private static final int SEEDS_MAX = Integer.getInteger("mutant.seeds", 200);
 
@@ -112,7 +113,33 @@ class MutantTest {
                 Mutant.of(
                         "reads do not wait",
                         new Edit(
-                                "sim/SimInSync.java", ": tracker.committed()", ": Long.MAX_VALUE")),
+                                "sim/SimHost.java",
+                                "if (node.slots().contains(slot)) { inSync.reply(slot);",
+                                "if (node.slots().contains(slot)) { cluster.lossless.acknowledged(node, slot, data.of(slot));")),
+                Mutant.of(
+                        "a write is committed below min-copies",
+                        new Edit(
+                                "engine/CommitTracker.java",
+                                "common = Math.min(common, inheritedOffset);",
+                                "")),
+                Mutant.of(
+                        "the commit does not wait for the primary's disk",
+                        new Edit(
+                                "engine/CommitTracker.java",
+                                "long common = ownOffset;",
+                                "long common = leadership.awaited().isEmpty() ? ownOffset : Long.MAX_VALUE;")),
+                Mutant.of(
+                        "the commit does not wait for a late member",
+                        new Edit(
+                                "engine/CommitTracker.java",
+                                "if (replica.awaited) { common",
+                                "if (replica.awaited && !replica.holdsUp) { common")),
+                Mutant.of(
+                        "a replica acknowledges what it has not synced",
+                        new Edit(
+                                "sim/SimInSync.java",
+                                "long offset = durableOffset();",
+                                "long offset = host.data.offset();")),
                 Mutant.of(
                         "a new primary serves before its log is committed",
                         new Edit(

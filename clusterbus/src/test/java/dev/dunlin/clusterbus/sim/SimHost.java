@@ -145,7 +145,7 @@ final class SimHost {
                                 slot,
                                 data.of(slot).toggle(random.nextInt(Write.KEYS)),
                                 1 + random.nextLong(200));
-                inSync.reply(slot, true);
+                inSync.reply(slot);
             }
         }
         if (inSync.isLossless() && node.serves()) {
@@ -162,7 +162,7 @@ final class SimHost {
 
     private void read(int slot) {
         if (node.slots().contains(slot)) {
-            inSync.reply(slot, false);
+            inSync.reply(slot);
         }
     }
 
@@ -252,7 +252,7 @@ final class SimHost {
 
     /// A full sync leaves the old files in place until the next save.
     private void save() {
-        if (link == HostStatus.Link.NO_DATA) {
+        if (link == HostStatus.Link.NO_DATA || inSync.diskIsStuck) {
             return;
         }
         if (files == Files.AOF) {

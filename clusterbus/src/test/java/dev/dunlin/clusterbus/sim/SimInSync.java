@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.sim;
 
 import dev.dunlin.clusterbus.engine.CommitTracker;
+import dev.dunlin.clusterbus.engine.DiskWatch;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.model.InSyncView;
 import dev.dunlin.clusterbus.model.Member;
@@ -15,7 +16,7 @@ final class SimInSync {
     private static final long ACK_MICROS_MAX = 5_000;
 
     /// A reply that shows `history`, and may be sent when the log is committed up to `offset`.
-    private record Reply(int slot, Write history, long offset, boolean isWrite) {}
+    private record Reply(int slot, Write history, long offset) {}
 
     private final SimCluster cluster;
     private final SimNode node;
@@ -25,6 +26,13 @@ final class SimInSync {
 
     /// Whether this node has `appendfsync always`. Otherwise it acknowledges from memory.
     boolean syncsAlways = true;
+
+    /// Whether the append-only file can be neither written nor synced.
+    boolean diskIsStuck;
+
+    /// The end of the log when this node last began to commit.
+    private long inheritedOffset;
+
 
     CommitTracker tracker = new CommitTracker();
     long incarnation;
@@ -69,16 +77,26 @@ final class SimInSync {
     }
 
     InSyncStatus status() {
+        // With `always`, the missing syncs show a stuck disk.
+        tracker.observeDisk(
+                diskIsStuck && !syncsAlways ? DiskWatch.State.FAILING : DiskWatch.State.WORKING,
+                host.syncedOffset(),
+                host.data.offset(),
+                node.nowMs());
         return tracker.status(incarnation, acknowledges(), host.data.offset(), node.nowMs());
     }
 
     void apply(InSyncView next) {
+        boolean wasLossless = view.lossless();
         view = next;
         InSyncView.Leadership before = tracker.leadership();
         tracker.apply(view, incarnation, host.data.offset(), node.nowMs());
         InSyncView.Leadership after = tracker.leadership();
         if (before != null && (after == null || after.term() != before.term())) {
             replies.clear();
+        }
+        if (!wasLossless || before == null || after == null || after.term() != before.term()) {
+            inheritedOffset = host.data.offset();
         }
         sendReplies();
     }
@@ -87,12 +105,13 @@ final class SimInSync {
     void tick() {
         if (view.record() == null || !syncsAlways) {
             storedIncarnation = 0;
-        } else if (host.hasData() && random.nextInt(4) != 0) {
+        } else if (host.hasData() && !diskIsStuck && random.nextInt(4) != 0) {
             host.saveNow();
             storedIncarnation = incarnation;
         }
         if (acknowledges()) {
-            tracker.acknowledgedHere(acknowledgedOffset());
+            cluster.lossless.stored(node, node);
+            tracker.acknowledgedHere(durableOffset());
             sendReplies();
         }
     }
@@ -103,32 +122,31 @@ final class SimInSync {
                 && (!syncsAlways || storedIncarnation == incarnation);
     }
 
-    private long acknowledgedOffset() {
-        return syncsAlways ? host.syncedOffset() : host.data.offset();
-    }
-
     /// A client reads `slot`, or has written to it.
-    void reply(int slot, boolean isWrite) {
+    void reply(int slot) {
         if (view.lossless() && cluster.lossless.isPromised(node)) {
-            replies.add(new Reply(slot, host.data.of(slot), host.data.offset(), isWrite));
+            replies.add(new Reply(slot, host.data.of(slot), host.data.offset()));
             sendReplies();
         }
     }
 
+    /// {@return up to where this node has the log as durably as its `appendfsync` promises}
+    long durableOffset() {
+        return syncsAlways ? host.syncedOffset() : host.data.offset();
+    }
+
     boolean acceptsWrites() {
-        InSyncView.Leadership leadership = tracker.leadership();
-        return !view.lossless() || (leadership != null && leadership.hasEnoughCopies());
+        return mayLead() && tracker.stall() == CommitTracker.Stall.NONE;
     }
 
     /// No lease is checked here: writes must be safe without one.
     private void sendReplies() {
         replies.removeIf(reply -> {
-            boolean due =
-                    reply.offset()
-                            <= (reply.isWrite()
-                                    ? tracker.committedWithCopies()
-                                    : tracker.committed());
+            boolean due = reply.offset() <= tracker.committed();
             if (due) {
+                if (reply.offset() > inheritedOffset) {
+                    cluster.lossless.checkCopies(node, reply.offset());
+                }
                 cluster.lossless.acknowledged(node, reply.slot(), reply.history());
             }
             return due;
@@ -165,7 +183,8 @@ final class SimInSync {
         }
         var member = new Member(node.id(), incarnation);
         long term = termFor(primary);
-        long offset = acknowledgedOffset();
+        long offset = durableOffset();
+        cluster.lossless.stored(node, primary);
         SimInSync theirs = primary.host.inSync;
         CommitTracker receiver = theirs.tracker;
         String history = primary.host.data.id();
@@ -195,7 +214,7 @@ final class SimInSync {
 
     /// A clean shutdown keeps the incarnation, whatever `appendfsync` is.
     void shutDown() {
-        if (view.record() != null && host.hasData()) {
+        if (view.record() != null && host.hasData() && !diskIsStuck) {
             host.saveNow();
             storedIncarnation = incarnation;
         }

@@ -88,10 +88,13 @@ final class DurabilityChecks {
         String remedy =
                 shard.atPrimary().state() == DurabilityStatus.State.WAITING_FOR_COPIES
                         ? "start or add a replica, or clusterctl durability lossless --min-copies "
-                                + Math.max(1, shard.newest().members().size())
+                                + shard.workingCopies()
                         : "start the nodes that are down (if they are gone for good: clusterctl accept-loss "
                                 + survivor
                                 + ")";
+        if (shard.atPrimary().state() == DurabilityStatus.State.WAITING_FOR_DISK) {
+            remedy = "free or repair that disk, or bring a replica into the in-sync set";
+        }
         return new Finding(
                 Check.SHARD_STOPPED,
                 Severity.ERROR,

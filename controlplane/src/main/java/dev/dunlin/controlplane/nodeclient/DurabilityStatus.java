@@ -71,8 +71,10 @@ public record DurabilityStatus(
         WAITING_FOR_MEMBER,
         /// This primary has no term yet.
         WAITING_FOR_KEEPERS,
-        /// The in-sync set has fewer members than `min-copies`.
-        WAITING_FOR_COPIES
+        /// Fewer members than `min-copies` acknowledge writes.
+        WAITING_FOR_COPIES,
+        /// The append-only file of this primary cannot be written or synced.
+        WAITING_FOR_DISK
     }
 
     /// {@return the status in a node's `INFO`}
@@ -88,6 +90,7 @@ public record DurabilityStatus(
                     case "waiting-for-member" -> State.WAITING_FOR_MEMBER;
                     case "waiting-for-keepers" -> State.WAITING_FOR_KEEPERS;
                     case "waiting-for-copies" -> State.WAITING_FOR_COPIES;
+                    case "waiting-for-disk" -> State.WAITING_FOR_DISK;
                     default -> State.OK;
                 },
                 text(info, "strength").equals("disk"),
@@ -137,7 +140,7 @@ public record DurabilityStatus(
 
     /// {@return whether this node, if it is a primary, can change its shard's record}
     public boolean holdsTerm() {
-        return hasRecord() && (state == State.OK || state == State.WAITING_FOR_COPIES);
+        return hasRecord() && state != State.WAITING_FOR_MEMBER && state != State.WAITING_FOR_KEEPERS;
     }
 
     /// {@return whether the node is a member or a keeper}

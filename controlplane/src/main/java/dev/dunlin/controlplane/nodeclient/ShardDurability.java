@@ -115,9 +115,10 @@ public record ShardDurability(
                     "a majority of its keepers: " + names(topology, newest.keepers());
             case WAITING_FOR_COPIES ->
                     "more copies: its in-sync set has "
-                            + newest.members().size()
+                            + workingCopies()
                             + " and min-copies is "
                             + newest.copiesMin();
+            case WAITING_FOR_DISK -> "the disk of " + primary.name() + ", which is full or hangs";
             case OK, WAITING_FOR_MEMBER ->
                     inSync.isEmpty()
                             ? "a member of its in-sync set to return with its data: "
@@ -127,6 +128,11 @@ public record ShardDurability(
                                     + ", which needs a majority of the primaries and of its keepers: "
                                     + names(topology, newest.keepers());
         };
+    }
+
+    /// {@return how many members acknowledge writes in a shard that waits for copies} A member that is down or late stays in the set then.
+    public int workingCopies() {
+        return Math.clamp(inSync.size(), 1, Math.max(1, newest.copiesMin() - 1));
     }
 
     private static String names(Topology topology, List<NodeId> ids) {

@@ -487,7 +487,7 @@ public final class CommandProcessor {
             connection.queue(
                     reply,
                     leasedBefore || barrier.holdsLease(),
-                    barrier.dependence(barrier.mark(), connection.client().awaitsCommit()),
+                    barrier.laterDependence(connection.client().awaitsCommit(), leasedBefore),
                     turn);
         });
     }

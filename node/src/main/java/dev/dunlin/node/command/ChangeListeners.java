@@ -8,6 +8,7 @@ import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.ValueKind;
+import dev.dunlin.node.lossless.UncommittedKeys;
 import dev.dunlin.node.tracking.Tracker;
 import dev.dunlin.node.tracking.Tracking;
 import java.util.ArrayList;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// 2. client-side caches ([Tracking]);
 /// 3. slot migrations that are copying the key ([KeyChanges]);
 /// 4. transactions that watch the key ([Watches]);
-/// 5. clients that are blocked on the key ([KeyWaiters]).
+/// 5. clients that are blocked on the key ([KeyWaiters]);
+/// 6. a lossless primary's record of uncommitted keys ([UncommittedKeys]).
 ///
 /// The listeners are fields and not a collection. So a write without listeners costs one test for
 /// each, with no virtual call and no copy of the key. A new listener is added to [#isAnyActive],
@@ -37,6 +39,7 @@ public final class ChangeListeners {
 
     private final Watches watches = new Watches();
     private final KeyWaiters blockedKeys;
+    private final UncommittedKeys uncommitted = new UncommittedKeys();
 
     /// The keyspace event of the running command's next changes.
     private String event = KeyEvents.NONE;
@@ -103,6 +106,9 @@ public final class ChangeListeners {
             watches.changed(db.number(), args.copy(argument), exists);
         }
         wake(db, args, argument);
+        if (uncommitted.isOn()) {
+            uncommitted.add(args.hash(argument));
+        }
     }
 
     /// A key was deleted that the running command has not named, for example because it expired.
@@ -137,6 +143,10 @@ public final class ChangeListeners {
         KeyChanges copying = migration;
         if (copying != null && copying.concerns(Slot.ofKey(key))) {
             copying.changed(database, key);
+        }
+        if (uncommitted.isOn()) {
+            NativeCopy.run(
+                    key, address -> uncommitted.add(ctx.keyspace().hash(address, key.length)));
         }
     }
 
@@ -191,6 +201,13 @@ public final class ChangeListeners {
         KeyChanges copying = migration;
         if (copying != null && changedUnnamed) {
             command.forEachKey(args, key -> notifyMigration(copying, ctx.database(), args, key));
+        }
+        if (changedUnnamed && uncommitted.isOn()) {
+            if (command.hasKeys()) {
+                command.forEachKey(args, key -> uncommitted.add(args.hash(key)));
+            } else {
+                uncommitted.addAll();
+            }
         }
         changedUnnamed = false;
         if (events.isOn()) {
@@ -308,6 +325,10 @@ public final class ChangeListeners {
 
     public Watches watches() {
         return watches;
+    }
+
+    public UncommittedKeys uncommittedKeys() {
+        return uncommitted;
     }
 
     public KeyWaiters blockedKeys() {

@@ -77,6 +77,7 @@ public final class ImplicitDeletes {
 
     /// Deletes all keys of a slot.
     public void flushSlot(int slot) {
+        listeners.uncommittedKeys().addAll();
         for (int i = 0; i < keyspace.databases(); i++) {
             Database db = keyspace.database(i);
             ctx.countChanges(db.slotSize(slot));

@@ -5,11 +5,17 @@ package dev.dunlin.node.durability;
 ///
 /// Thread: called on the node's loop.
 public interface CommitProgress {
+    boolean isLossless();
+
     /// {@return whether this node is the primary of a lossless shard and holds its term}
     boolean isCommitting();
 
     /// {@return whether the log up to `offset` is committed, or was when this node last held a term}
-    ///
-    /// @param written whether the client has written, so that `min-copies` applies
-    boolean isCommitted(long offset, boolean written);
+    boolean isCommitted(long offset);
+
+    /// {@return whether commits are stalled, and only commands run that show no uncommitted write}
+    boolean screensReads();
+
+    /// {@return whether commits have been stalled for so long that no reply waits any more}
+    boolean hasTimedOut();
 }

@@ -22,9 +22,10 @@ import java.util.function.LongSupplier;
 /// | the commit | All members of the in-sync set acknowledge the writes, or those that do not are dropped (ADR 37). | SEND |
 /// | the commit | Lossless mode is switched off. | SEND |
 /// | the commit | The node loses its term. | ABORT |
+/// | the commit or the disk | A lossless primary has lacked copies or a working disk for two node timeouts. | ABORT |
 /// | any | The connection is closed: by the client, by a limit, or at shutdown. | The caller drops the reply. |
 ///
-/// The barrier has no timeout. With `appendfsync always`, the reply to a write waits for as long as the disk fails or hangs.
+/// In asynchronous mode the barrier has no timeout. With `appendfsync always`, the reply to a write waits for as long as the disk fails or hangs.
 ///
 /// The barrier has no callbacks. The caller asks again when the lease, the disk or the commit has made progress, and at each tick.
 ///
@@ -97,8 +98,26 @@ public final class ReplyBarrier {
         }
         // The sign says whether the client has written, so that a queued reply needs only one long.
         long offset = logOffset.getAsLong();
+        if (offset == mark && needsNoWait(showsData)) {
+            return NO_OFFSET;
+        }
         long packed = (offset << 1) | (showsData && commits.isCommitting() ? AWAITS_COMMIT : 0);
         return offset == mark ? -packed : packed;
+    }
+
+    /// In lossless mode, a client that has not written waits only for a commit. So a node whose disk hangs can be inspected, and can redirect
+    /// its clients after a failover. A stalled primary shows only committed data.
+    private boolean needsNoWait(boolean showsData) {
+        return commits.isLossless() && (!showsData || !lease.isPrimary() || commits.screensReads());
+    }
+
+    /// {@return what a reply depends on that is made after its command has run, like that of a woken client}
+    ///
+    /// @param ranAsPrimary whether the command ran under a lease. The node may have lost its term since
+    public long laterDependence(boolean showsData, boolean ranAsPrimary) {
+        return showsData && ranAsPrimary && commits.isLossless() && !commits.isCommitting()
+                ? -((logOffset.getAsLong() << 1) | AWAITS_COMMIT)
+                : dependence(mark(), showsData);
     }
 
     /// {@return whether replies that show data wait for the commit}
@@ -117,12 +136,16 @@ public final class ReplyBarrier {
         long packed = Math.abs(dependence);
         long offset = packed >>> 1;
         boolean hasWritten = dependence > NO_OFFSET;
-        if ((packed & AWAITS_COMMIT) != 0 && !commits.isCommitted(offset, hasWritten)) {
-            return commits.isCommitting() ? Decision.WAIT : Decision.ABORT;
+        if ((packed & AWAITS_COMMIT) != 0 && !commits.isCommitted(offset)) {
+            return commits.isCommitting() ? waitUnlessTimedOut() : Decision.ABORT;
         }
         if (!disk.isAppending() || disk.isDurable(offset)) {
             return Decision.SEND;
         }
-        return !hasWritten && disk.isFailing() ? Decision.SEND : Decision.WAIT;
+        return !hasWritten && disk.isFailing() ? Decision.SEND : waitUnlessTimedOut();
+    }
+
+    private Decision waitUnlessTimedOut() {
+        return commits.hasTimedOut() ? Decision.ABORT : Decision.WAIT;
     }
 }

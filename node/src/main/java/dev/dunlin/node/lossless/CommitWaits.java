@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.lossless;
 
+import dev.dunlin.clusterbus.engine.CommitTracker;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 
@@ -16,6 +17,7 @@ final class CommitWaits {
         final long bytes;
         final Runnable action;
         long offset = UNSET;
+        boolean needsCommit = true;
 
         Wait(long bytes, Runnable action) {
             this.bytes = bytes;
@@ -30,6 +32,12 @@ final class CommitWaits {
     void add(long actionBytes, Runnable action) {
         waits.add(new Wait(actionBytes, action));
         bytes += actionBytes;
+    }
+
+    /// Adds an action that waits only for the actions before it.
+    void addBehind(long actionBytes, Runnable action) {
+        add(actionBytes, action);
+        waits.getLast().needsCommit = false;
     }
 
     boolean isEmpty() {
@@ -47,13 +55,23 @@ final class CommitWaits {
             if (wait.offset != UNSET) {
                 break;
             }
-            wait.offset = logOffset;
+            wait.offset = wait.needsCommit ? logOffset : CommitTracker.NOTHING;
         }
         while (!waits.isEmpty() && waits.getFirst().offset <= committed) {
             Wait due = waits.removeFirst();
             bytes -= due.bytes;
             due.action.run();
         }
+    }
+
+    /// Drops the actions that wait for more than `committed`. Call this right after [#release].
+    ///
+    /// @return how many they were
+    int dropUncommitted(long committed) {
+        int before = waits.size();
+        waits.removeIf(wait -> wait.offset > committed);
+        bytes = waits.stream().mapToLong(wait -> wait.bytes).sum();
+        return before - waits.size();
     }
 
     /// Drops all actions, because their writes may never be committed.

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.lossless;
 
+import dev.dunlin.clusterbus.engine.CommitTracker.Stall;
 import dev.dunlin.clusterbus.engine.CommitTracker;
+import dev.dunlin.clusterbus.engine.DiskWatch;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.InSyncView;
@@ -44,7 +46,17 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
 
         boolean isMigratingSlots();
 
-        boolean isInScript();
+        /// {@return whether a command, a transaction or a script is running}
+        boolean isInCommand();
+
+        DiskWatch.State diskState();
+
+        /// {@return up to where the append-only file is synced}
+        long syncedOffset();
+
+        long nodeTimeoutMs();
+
+        UncommittedKeys uncommittedKeys();
 
         /// Passes the status to the cluster bus.
         void report(InSyncStatus status, boolean urgent);
@@ -56,16 +68,18 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
     private final Incarnation incarnation;
     private final Host host;
     private final CommitTracker tracker = new CommitTracker();
-    private final CommitWaits waits = new CommitWaits();
+    private final StallRules stall = new StallRules();
+    private final UncommittedKeys keys;
+    private final CommitWaits messages = new CommitWaits();
+    private final CommitWaits steps = new CommitWaits();
     private final CommitLatency latency = new CommitLatency();
     private final long waitingBytesMax = HeapBudget.queueBytesMax() / 2;
     private InSyncView view = InSyncView.ASYNC;
     private @Nullable NodeId myself;
 
-    /// The commit offsets of the last leadership. Replies that it has covered may still be sent.
+    /// The commit offset of the last leadership. Replies that it has covered may still be sent.
     private long formerCommitted = CommitTracker.NOTHING;
 
-    private long formerCommittedWithCopies = CommitTracker.NOTHING;
     private long inheritedOffset;
     private boolean holdsWrites;
     private boolean dropsMessages;
@@ -77,6 +91,7 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
         this.log = replication.log();
         this.incarnation = incarnation;
         this.host = host;
+        this.keys = host.uncommittedKeys();
     }
 
     /// Applies what the cluster bus has decided. Views come in order.
@@ -107,7 +122,6 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
     private void apply(boolean wasCommitting) {
         InSyncView.Leadership before = tracker.leadership();
         long committed = tracker.committed();
-        long committedWithCopies = tracker.committedWithCopies();
         tracker.apply(view, incarnation.value(), log.effectsOffset(), loop.steadyMs());
         InSyncView.Leadership after = tracker.leadership();
         boolean same = before != null && after != null && before.term() == after.term();
@@ -118,17 +132,26 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
         if (wasCommitting && !view.lossless()) {
             // The mode is off, so nothing waits for a commit any more.
             formerCommitted = log.effectsOffset();
-            formerCommittedWithCopies = formerCommitted;
-            waits.release(0, Long.MAX_VALUE);
+            messages.release(0, Long.MAX_VALUE);
+            steps.release(0, Long.MAX_VALUE);
         } else if (wasCommitting && !same) {
             formerCommitted = committed;
-            formerCommittedWithCopies = committedWithCopies;
-            waits.clear();
+            messages.clear();
+            steps.clear();
             replication.closeFeeds();
             host.termLost();
         }
+        if (!isCommitting()) {
+            keys.stop();
+        } else if (!wasCommitting || !same) {
+            keys.start(log.effectsOffset());
+        }
+        if (!isCommitting() || !same) {
+            stall.cause(Stall.NONE, loop.steadyMs());
+        }
         advance();
         report(true);
+        noteStall();
         host.retrySoon();
     }
 
@@ -136,8 +159,47 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
     public void tick() {
         incarnation.check();
         advance();
-        if (view.record() != null) {
-            report(false);
+        if (view.record() == null) {
+            return;
+        }
+        tracker.observeDisk(
+                host.diskState(), host.syncedOffset(), log.effectsOffset(), loop.steadyMs());
+        report(false);
+        noteStall();
+        if (stall.isStalled() && !host.isInCommand()) {
+            stall.tick(
+                    log.effectsOffset(),
+                    tracker.committed(),
+                    host.nodeTimeoutMs(),
+                    loop.steadyMs());
+            dropMessagesIfDue();
+        }
+    }
+
+    /// A script must not see the rules of expiry change while it runs.
+    private void noteStall() {
+        Stall cause = tracker.stall();
+        if (cause == stall.cause() || host.isInCommand()) {
+            return;
+        }
+        stall.cause(cause, loop.steadyMs());
+        switch (cause) {
+            case NONE -> LOG.info("writes are accepted again");
+            case COPIES ->
+                    LOG.warn("writes are refused: fewer than min-copies members acknowledge");
+            case DISK ->
+                    LOG.warn(
+                            "writes are refused: the append-only file cannot be written or synced");
+        }
+    }
+
+    private void dropMessagesIfDue() {
+        messages.release(log.effectsOffset(), tracker.committed());
+        int dropped = hasTimedOut() ? messages.dropUncommitted(tracker.committed()) : 0;
+        if (dropped > 0) {
+            LOG.warn(
+                    "messages for other nodes are dropped: the writes before them are not committed count={}",
+                    dropped);
         }
     }
 
@@ -164,14 +226,22 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
         }
         tracker.acknowledgedHere(incarnation.acknowledgedOffset());
         latency.observe(log.effectsOffset(), tracker.committed(), loop.turnNs());
-        if (!waits.isEmpty() && !host.isInScript()) {
-            waits.release(log.effectsOffset(), tracker.committedWithCopies());
+        if (isCommitting() && !host.isInCommand()) {
+            keys.advance(log.effectsOffset(), tracker.committed());
+            if (!messages.isEmpty()) {
+                messages.release(log.effectsOffset(), tracker.committed());
+            }
+            if (!steps.isEmpty()) {
+                steps.release(
+                        log.effectsOffset(),
+                        stall.isStalled() ? Long.MAX_VALUE : tracker.committed());
+            }
         }
         boolean held = holdsWrites;
         holdsWrites =
                 view.lossless()
                         && (uncommittedBytes() > UNCOMMITTED_BYTES_MAX
-                                || waits.bytes() > waitingBytesMax / 2);
+                                || messages.bytes() > waitingBytesMax / 2);
         if (held && !holdsWrites) {
             host.retrySoon();
         }
@@ -185,6 +255,7 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
 
     // ---- For commands ----
 
+    @Override
     public boolean isLossless() {
         return view.lossless();
     }
@@ -195,11 +266,18 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
     }
 
     @Override
-    public boolean isCommitted(long offset, boolean written) {
-        if (isCommitting()) {
-            return offset <= (written ? tracker.committedWithCopies() : tracker.committed());
-        }
-        return offset <= (written ? formerCommittedWithCopies : formerCommitted);
+    public boolean isCommitted(long offset) {
+        return offset <= (isCommitting() ? tracker.committed() : formerCommitted);
+    }
+
+    @Override
+    public boolean screensReads() {
+        return stall.isSettled(log.effectsOffset());
+    }
+
+    @Override
+    public boolean hasTimedOut() {
+        return stall.hasTimedOut(log.effectsOffset());
     }
 
     /// {@return whether writes must wait for the members}
@@ -207,30 +285,43 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
         return holdsWrites;
     }
 
-    /// {@return whether writes are refused, because the in-sync set has fewer than `min-copies` members}
-    public boolean lacksCopies() {
-        InSyncView.Leadership leadership = tracker.leadership();
-        return leadership != null && view.lossless() && !leadership.hasEnoughCopies();
+    /// {@return why this primary refuses writes although it holds its term}
+    public Stall stall() {
+        return stall.cause();
     }
 
-    /// Runs `action` when all writes up to the end of this turn are committed, or never if this node loses its term. Runs it at once
-    /// if nothing has to wait.
+    /// {@return whether this primary has writes that it cannot commit for now}
+    public boolean hasStalledWrites() {
+        return stall.isStalled() && !isCommitted(log.effectsOffset());
+    }
+
+    public UncommittedKeys uncommittedKeys() {
+        return keys;
+    }
+
+    /// Runs `action` when all writes up to the end of this turn are committed or stalled, or never if this node loses its term.
+    /// Runs it at once if nothing has to wait.
     public void afterCommit(Runnable action) {
         if (isCommitting()) {
-            waits.add(0, action);
+            steps.add(0, action);
             host.retrySoon();
         } else {
             action.run();
         }
     }
 
-    /// Same as [#afterCommit], for a message of `bytes`. As on the bus, the message is dropped if too many wait.
+    /// Publishes a message of `bytes` when all writes up to the end of this turn are committed. It is dropped if they are given up, and as
+    /// on the bus if too many wait. A message that comes after the writes have stalled cannot be about them.
     public void publishAfterCommit(long bytes, Runnable publish) {
         if (!isCommitting()) {
             publish.run();
-        } else if (waits.bytes() <= waitingBytesMax) {
+        } else if (messages.bytes() <= waitingBytesMax) {
             dropsMessages = false;
-            waits.add(bytes + MESSAGE_OVERHEAD_BYTES, publish);
+            if (screensReads()) {
+                messages.addBehind(bytes + MESSAGE_OVERHEAD_BYTES, publish);
+            } else {
+                messages.add(bytes + MESSAGE_OVERHEAD_BYTES, publish);
+            }
         } else if (!dropsMessages) {
             dropsMessages = true;
             LOG.warn(
@@ -254,8 +345,10 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
                     member
                             ? DurabilityFacts.State.WAITING_FOR_KEEPERS
                             : DurabilityFacts.State.WAITING_FOR_MEMBER;
-        } else if (lacksCopies()) {
+        } else if (stall.cause() == Stall.COPIES) {
             state = DurabilityFacts.State.WAITING_FOR_COPIES;
+        } else if (stall.cause() == Stall.DISK) {
+            state = DurabilityFacts.State.WAITING_FOR_DISK;
         }
         // The primary shows only what is written.
         return new DurabilityFacts(

@@ -21,6 +21,10 @@ public final class StopLimit {
             serial = viewSerial;
             sinceMs = steadyMs;
         }
-        return (steadyMs - sinceMs) / 2 < Math.max(nodeTimeoutMs, TIMEOUT_MS_MIN);
+        return steadyMs - sinceMs < limitMs(nodeTimeoutMs);
+    }
+
+    static long limitMs(long nodeTimeoutMs) {
+        return 2 * Math.clamp(nodeTimeoutMs, TIMEOUT_MS_MIN, Long.MAX_VALUE / 2);
     }
 }

@@ -298,7 +298,7 @@ final class IncomingMigrations {
         InSyncMember inSync = cluster.inSync().get();
         return acks -> {
             if (inSync.isLossless()) {
-                return inSync.isCommitting() && inSync.isCommitted(written, true);
+                return inSync.isCommitting() && inSync.isCommitted(written);
             }
             List<ReplicaProgress> online =
                     acks.replicas().stream()

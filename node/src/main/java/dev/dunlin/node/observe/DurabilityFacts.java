@@ -31,7 +31,8 @@ public record DurabilityFacts(
         OK,
         WAITING_FOR_MEMBER,
         WAITING_FOR_KEEPERS,
-        WAITING_FOR_COPIES
+        WAITING_FOR_COPIES,
+        WAITING_FOR_DISK
     }
 
     public boolean isLossless() {

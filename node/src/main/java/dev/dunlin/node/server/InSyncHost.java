@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.clusterbus.engine.DiskWatch;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.node.cluster.ClusterMember;
+import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.lossless.InSyncMember;
+import dev.dunlin.node.lossless.UncommittedKeys;
 
 /// Connects lossless mode to the other parts of the node.
 ///
@@ -38,8 +41,33 @@ final class InSyncHost implements InSyncMember.Host {
     }
 
     @Override
-    public boolean isInScript() {
-        return parts.context.busyScript().isRunning();
+    public boolean isInCommand() {
+        return parts.runner.isRunning() || parts.context.busyScript().isRunning();
+    }
+
+    @Override
+    public DiskWatch.State diskState() {
+        if (parts.appendOnly.isFailing()) {
+            return DiskWatch.State.FAILING;
+        }
+        return parts.appendOnly.holdsWrites()
+                ? DiskWatch.State.BACKLOGGED
+                : DiskWatch.State.WORKING;
+    }
+
+    @Override
+    public long syncedOffset() {
+        return parts.appendOnly.syncedOffset();
+    }
+
+    @Override
+    public long nodeTimeoutMs() {
+        return parts.settings.get(Directives.CLUSTER_NODE_TIMEOUT);
+    }
+
+    @Override
+    public UncommittedKeys uncommittedKeys() {
+        return parts.context.listeners().uncommittedKeys();
     }
 
     @Override

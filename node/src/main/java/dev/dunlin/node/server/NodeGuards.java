@@ -48,6 +48,7 @@ final class NodeGuards implements Guards, PrimaryLease {
     private final NodeLoop loop;
     private final KeyRouting routing = new KeyRouting();
     private final StopLimit stopLimit = new StopLimit();
+    private final StallGuard stallGuard;
     private @Nullable ClusterMember member;
 
     /// Until when CLIENT PAUSE holds commands back, by the loop's clock like all times here, and whether it holds back only writes.
@@ -65,6 +66,7 @@ final class NodeGuards implements Guards, PrimaryLease {
         this.loop = loop;
         this.settings = settings;
         this.state = state;
+        this.stallGuard = new StallGuard(state);
     }
 
     /// As in Redis, PING fails when the disk refuses writes, so that monitoring notices.
@@ -193,7 +195,10 @@ final class NodeGuards implements Guards, PrimaryLease {
                 return true;
             }
         }
-        if (routing.mayWrite(client, command) && state.holdsWrites()) {
+        if (stallGuard.mustWait(ctx, client, command, args)) {
+            return true;
+        }
+        if (routing.mayWrite(client, command) && state.holdsWrites() && !stallGuard.isStalled()) {
             return true;
         }
         if (state.touchesKeysUnderWay(client, command, args)) {
@@ -336,7 +341,10 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (diskError != null && (isPing(command) || routing.writes(client, command))) {
             return diskError;
         }
-        RespError roleError = routing.writes(client, command) ? roleError() : null;
+        RespError roleError =
+                routing.writes(client, command)
+                        ? roleError()
+                        : stallGuard.readRefusal(ctx, client, command, args);
         if (roleError != null) {
             return roleError;
         }
@@ -371,9 +379,11 @@ final class NodeGuards implements Guards, PrimaryLease {
 
     /// {@return why the node's role or its replicas forbid writes now, or null}
     private @Nullable RespError roleError() {
-        if ((settings.replicasToWriteMin() > 0 && !state.enoughReplicas())
-                || state.inSync().lacksCopies()) {
+        if (settings.replicasToWriteMin() > 0 && !state.enoughReplicas()) {
             return RespError.NO_REPLICAS;
+        }
+        if (stallGuard.isStalled()) {
+            return stallGuard.writeRefusal();
         }
         return state.isReplica() && settings.replicaReadOnly() ? RespError.READ_ONLY : null;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.clusterbus.engine.CommitTracker.Stall;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.KeyRouting;
@@ -52,8 +53,12 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
                 && mayChangeLosslessData();
     }
 
-    /// In a lossless shard, only the primary that holds the term changes data by itself.
+    /// In a lossless shard, only a primary that can commit changes data by itself.
     private boolean mayChangeLosslessData() {
+        return holdsTermIfNeeded() && parts.inSync.stall() == Stall.NONE;
+    }
+
+    private boolean holdsTermIfNeeded() {
         return !parts.inSync.isLossless() || parts.inSync.isCommitting();
     }
 
@@ -152,6 +157,6 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
 
     @Override
     public boolean mayWrite() {
-        return parts.guards.mayServe() && mayChangeLosslessData();
+        return parts.guards.mayServe() && holdsTermIfNeeded();
     }
 }

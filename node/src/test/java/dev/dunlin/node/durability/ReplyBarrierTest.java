@@ -21,7 +21,9 @@ class ReplyBarrierTest {
         long durableOffset = 100;
         boolean committing;
         long committed = 100;
-        long committedWithCopies = 100;
+        boolean lossless;
+        boolean screensReads;
+        boolean timedOut;
 
         @Override
         public boolean mayServeInTurn() {
@@ -34,8 +36,23 @@ class ReplyBarrierTest {
         }
 
         @Override
-        public boolean isCommitted(long offset, boolean written) {
-            return offset <= (written ? committedWithCopies : committed);
+        public boolean isLossless() {
+            return lossless || committing;
+        }
+
+        @Override
+        public boolean isCommitted(long offset) {
+            return offset <= committed;
+        }
+
+        @Override
+        public boolean screensReads() {
+            return screensReads;
+        }
+
+        @Override
+        public boolean hasTimedOut() {
+            return timedOut;
         }
 
         @Override
@@ -209,15 +226,41 @@ class ReplyBarrierTest {
     }
 
     @Test
-    void givenTooFewCopies_whenAWriteIsCommitted_thenOnlyReadsAreAnswered() {
+    void givenAStalledCommit_whenReadsAreScreened_thenOnlyEarlierRepliesWaitUntilTheTimeout() {
         facts.committing = true;
-        facts.appending = false;
         long write = write();
-
-        facts.committed += 10;
+        long woken = barrier.laterDependence(true, true);
+        facts.screensReads = true;
 
         assertThat(barrier.checkWrites(read())).isEqualTo(SEND);
         assertThat(barrier.checkWrites(write)).isEqualTo(WAIT);
+        assertThat(barrier.checkWrites(woken)).isEqualTo(WAIT);
+
+        facts.timedOut = true;
+        assertThat(barrier.checkWrites(read())).isEqualTo(SEND);
+        assertThat(barrier.checkWrites(write)).isEqualTo(ABORT);
+        assertThat(barrier.checkWrites(woken)).isEqualTo(ABORT);
+    }
+
+    @Test
+    void givenAWokenClient_whenTheTermIsLostBeforeItsReplyIsMade_thenTheReplyIsAborted() {
+        facts.lossless = true;
+        facts.logOffset += 10;
+        facts.durableOffset += 10;
+
+        assertThat(barrier.checkWrites(barrier.laterDependence(true, true))).isEqualTo(ABORT);
+    }
+
+    @Test
+    void givenALosslessNodeWhoseDiskHangs_whenItIsInspectedOrIsAReplica_thenNothingWaits() {
+        facts.committing = true;
+        write();
+        assertThat(barrier.checkWrites(barrier.dependence(barrier.mark(), false))).isEqualTo(SEND);
+
+        facts.committing = false;
+        facts.lossless = true;
+        facts.primary = false;
+        assertThat(barrier.checkWrites(read())).isEqualTo(SEND);
     }
 
     @Test

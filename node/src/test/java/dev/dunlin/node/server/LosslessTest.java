@@ -248,7 +248,7 @@ class LosslessTest {
         try (var writer = cluster.connect(0)) {
             writer.send("SET " + KEY + " waits\r\n");
             await(
-                    "the replica is dropped",
+                    "the replica is late",
                     () -> cluster.status(0, "state").equals("waiting-for-copies"));
             assertThat(cluster.ask(0, "SET", KEY, "refused")).startsWith("-NOREPLICAS");
             assertThat(writer.hasReplyWithin(1)).isFalse();
