@@ -80,7 +80,9 @@ public final class ClusterEngine {
         imports = new UnfinishedImports(core, epochs, heartbeats);
         lossless = new LosslessMode(core, headers, lease, roles, epochs);
         recovery = new Recovery(core, headers, heartbeats, lease, lossless.terms);
-        var ownership = new SlotOwnership(core, headers, roles, epochs, lease, strayKeys);
+        var ownership =
+                new SlotOwnership(
+                        core, headers, roles, epochs, lease, strayKeys, lossless.exchange);
         failures = new FailureDetection(core, links, heartbeats, headers, lease);
         var gossip = new GossipRules(core, failures, membership);
         var voting = new Voting(core, headers, grants, lease, ownership, lossless.exchange);

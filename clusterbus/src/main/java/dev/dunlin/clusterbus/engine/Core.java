@@ -40,6 +40,9 @@ final class Core {
     /// Whether it has found a replica with newer data, and has declared itself failed.
     boolean steppingDown;
 
+    /// The highest epoch under which an asynchronous node has claimed slots of our lossless record. It yields only to a higher one.
+    long refusedClaimEpoch;
+
     Core(
             ClusterTable table,
             List<KeptRecord> kept,

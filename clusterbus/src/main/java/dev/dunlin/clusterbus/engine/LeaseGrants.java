@@ -60,6 +60,9 @@ final class LeaseGrants {
             return true;
         }
         SlotSet others = header.slots().minus(asker.slots());
+        if (!core.records.isLossless(asker) && !core.records.owning(others).isEmpty()) {
+            return true;
+        }
         for (int slot = others.next(0); slot >= 0; slot = others.next(slot + 1)) {
             Node owner = core.table.owner(slot);
             if (core.table.isLateClaim(asker, slot)) {

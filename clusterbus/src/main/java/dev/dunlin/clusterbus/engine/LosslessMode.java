@@ -84,12 +84,13 @@ final class LosslessMode {
         }
     }
 
-    /// Gossip has given slots of our record to another shard. The next written record claims them again; see [RecordSlots].
+    /// Gossip has given slots of our record to another shard, or one claims them. The next written record claims them again; see [RecordSlots].
     private void reclaimSlots() {
         ShardRecord record = terms.changeable();
         if (record != null && core.nowMs >= slotsDueMs && lease.held()) {
             slotsDueMs = core.nowMs + core.config.heartbeatIntervalMs();
-            if (!core.myself().slots().containsAll(record.slots())) {
+            if (!core.myself().slots().containsAll(record.slots())
+                    || (record.lossless() && core.refusedClaimEpoch > core.myself().configEpoch)) {
                 terms.propose(record);
             }
         }

@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardRecord;
+import dev.dunlin.clusterbus.model.SlotSet;
 import org.jspecify.annotations.Nullable;
 
 /// Refuses the CLUSTER subcommands that would bypass a shard's record in lossless mode.
@@ -24,7 +25,7 @@ final class LosslessRefusals {
                     ClusterCommand.SetSlotImporting _,
                     ClusterCommand.SetSlotNode _,
                     ClusterCommand.TakeSlots _ ->
-                    active ? ONLY_WHOLE_SLOTS : null;
+                    active || takesLosslessSlots(command, core) ? ONLY_WHOLE_SLOTS : null;
             case ClusterCommand.Forget(String node) -> ifNeeded(NodeId.parse(node), core);
             case ClusterCommand.LeaveShard _ ->
                     core.myself().isReplica() ? ifNeeded(core.myself().id(), core) : null;
@@ -35,6 +36,35 @@ final class LosslessRefusals {
                     active ? failover(mode, core) : null;
             default -> null;
         };
+    }
+
+    /// {@return whether `command` would give slots of a lossless shard to an asynchronous one, such as a node that has just joined}
+    private static boolean takesLosslessSlots(ClusterCommand command, Core core) {
+        return switch (command) {
+            case ClusterCommand.AddSlots add ->
+                    add.ranges().stream().anyMatch(range -> isOwned(SlotSet.of(range), core));
+            case ClusterCommand.TakeSlots take ->
+                    isLossless(take.source(), core) || isOwned(take.slots(), core);
+            case ClusterCommand.SetSlotImporting set ->
+                    isLossless(set.node(), core) || isOwned(set.slot(), core);
+            case ClusterCommand.SetSlotNode set ->
+                    !isLossless(set.node(), core) && isOwned(set.slot(), core);
+            default -> false;
+        };
+    }
+
+    private static boolean isLossless(String id, Core core) {
+        Node node = core.table.find(id);
+        return node != null && core.records.isLossless(node);
+    }
+
+    private static boolean isOwned(int slot, Core core) {
+        Node owner = core.table.owner(slot);
+        return (owner != null && owner.isInSync) || isOwned(SlotSet.of(slot), core);
+    }
+
+    private static boolean isOwned(SlotSet slots, Core core) {
+        return !core.records.owning(slots).isEmpty();
     }
 
     private static @Nullable CommandResult ifNeeded(@Nullable NodeId node, Core core) {

@@ -36,7 +36,7 @@ final class RecordSlots {
                         .minus(record.slotsIn(SlotTransfer.Stage.GIVEN));
         surplus.forEach(core.table::unbind);
         missing.forEach(slot -> core.table.bind(slot, myself));
-        if (!missing.isEmpty()) {
+        if (!missing.isEmpty() || core.refusedClaimEpoch > myself.configEpoch) {
             epochs.takeAbove(core.table.maxEpoch());
             core.info(
                     "slots of the record claimed slots="

@@ -5,6 +5,8 @@ import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.model.ShardRecord;
+import dev.dunlin.clusterbus.model.SlotSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +81,26 @@ final class RecordStore {
     @Nullable ShardRecord losslessOf(Node primary) {
         ShardRecord record = of(primary.shardId()).record();
         return record != null && record.lossless() ? record : null;
+    }
+
+    /// {@return the lossless records that own some of `slots`} A record of a shard that has left the cluster does not count.
+    List<ShardRecord> owning(SlotSet slots) {
+        var found = new ArrayList<ShardRecord>();
+        for (KeptRecord one : kept.values()) {
+            ShardRecord record = one.record();
+            if (record != null && record.lossless() && record.keptSlots().intersects(slots)) {
+                Node primary = core.table.find(record.primary());
+                if (primary != null && primary.shardId().equals(record.shard())) {
+                    found.add(record);
+                }
+            }
+        }
+        return found;
+    }
+
+    /// {@return whether another node is of a lossless shard} Its header shows that before its record has arrived.
+    boolean isLossless(Node node) {
+        return node.isInSync || losslessOf(node) != null;
     }
 
     /// {@return a record that needs `node` as a member or a keeper, or null}

@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.Update;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// just before it died, without announcing it; with them it would stay a primary, and its shard
 /// would be split in two (ADR 21). The same holds for one that has restarted, because its replica
 /// may be elected at any moment.
+///
+/// An asynchronous node wins no slot of a lossless shard, whatever its epoch is (ADR 37).
 final class SlotOwnership {
     private final Core core;
     private final HeaderComposer headers;
@@ -27,6 +30,7 @@ final class SlotOwnership {
     private final Epochs epochs;
     private final WriteLease lease;
     private final StrayKeys strayKeys;
+    private final RecordExchange exchange;
 
     SlotOwnership(
             Core core,
@@ -34,9 +38,11 @@ final class SlotOwnership {
             Roles roles,
             Epochs epochs,
             WriteLease lease,
-            StrayKeys strayKeys) {
+            StrayKeys strayKeys,
+            RecordExchange exchange) {
         this.core = core;
         this.strayKeys = strayKeys;
+        this.exchange = exchange;
         this.headers = headers;
         this.roles = roles;
         this.epochs = epochs;
@@ -78,6 +84,9 @@ final class SlotOwnership {
         boolean rebound = false;
         table.confirmClaims(claimant, slots);
         SlotSet others = slots.minus(claimant.slots());
+        if (!others.isEmpty() && !core.records.isLossless(claimant)) {
+            others = withoutLosslessSlots(claimant, others, epoch);
+        }
         if (!others.isEmpty() && (table.isReplaced(claimant) || claimant.recoveringSinceMs != 0)) {
             others = withoutLateClaims(claimant, others, epoch);
         }
@@ -116,6 +125,19 @@ final class SlotOwnership {
             strayKeys.lostByShard(lostByShard.build());
         }
         afterwards(claimant, epoch, head, lostByHead.build(), wasReplica);
+    }
+
+    /// The claimant gets the records that stand in its way. If one of ours is out of date, its answer brings the newer one.
+    private SlotSet withoutLosslessSlots(Node claimant, SlotSet slots, long epoch) {
+        SlotSet left = slots;
+        for (ShardRecord record : core.records.owning(slots)) {
+            left = left.minus(record.keptSlots());
+            exchange.tell(claimant, record.shard());
+            if (record.slots().intersects(slots) && record.primary().equals(core.myself().id())) {
+                core.refusedClaimEpoch = Math.max(core.refusedClaimEpoch, epoch);
+            }
+        }
+        return left;
     }
 
     /// {@return those of `slots` that a replaced or restarted primary may still win under `epoch`}

@@ -30,7 +30,8 @@ final class LosslessRaces {
                     LosslessRaces::migrateWithoutNews,
                     LosslessRaces::takeOverUnnoticed,
                     LosslessRaces::releaseTheSecondCopy,
-                    LosslessRaces::loseBothWithAStuckDisk);
+                    LosslessRaces::loseBothWithAStuckDisk,
+                    LosslessRaces::joinAndTakeSlot);
 
     /// After this many seeds, every race has run.
     static final int COUNT = RACES.size();
@@ -202,6 +203,10 @@ final class LosslessRaces {
         stuck.host.inSync.diskIsStuck = false;
         cluster.restart(stuck);
         healAndWait();
+    }
+
+    private void joinAndTakeSlot() {
+        new LosslessScenarios(cluster, random, SHARDS, true, 1).joinAndTakeSlot();
     }
 
     /// Cuts the replication link for long enough that the primary tries to drop the replica, and goes on writing if it can.

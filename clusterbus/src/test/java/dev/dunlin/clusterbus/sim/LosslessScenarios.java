@@ -106,7 +106,7 @@ final class LosslessScenarios {
 
     private void fault() {
         SimNode node = faults.any();
-        switch (random.nextInt(34)) {
+        switch (random.nextInt(35)) {
             case 0, 1 -> cluster.kill(node);
             case 2 -> cluster.powerOff(node);
             case 3 -> cluster.killMidStep(node, random.nextInt(30));
@@ -136,6 +136,7 @@ final class LosslessScenarios {
             case 29 -> loseRecords();
             case 30 -> relocate();
             case 31, 32 -> stickDisk(node);
+            case 33 -> joinAndTakeSlot();
             default -> dieAfterDropping(node);
         }
     }
@@ -155,6 +156,26 @@ final class LosslessScenarios {
             long stuckMs = node.config.leaseMs() * 3 / (syncsAlways ? 1 : 4);
             cluster.runFor(stuckMs + random.nextInt(150));
             hit(replicas.getFirst());
+        }
+    }
+
+    /// A new node is told to take a slot as soon as it knows the owner.
+    void joinAndTakeSlot() {
+        int slot = faults.anySlot();
+        SimNode owner = cluster.serving(slot);
+        if (owner == null || !cluster.lossless.isPromised(owner)) {
+            return;
+        }
+        SimNode added = cluster.addUnknownNode();
+        configure(added, syncsAlways);
+        added.command(new ClusterCommand.Meet(owner.ip, SimCluster.PORT, SimCluster.BUS_PORT));
+        for (int ms = 0; ms < 2_000 && added.view().ownerOf(slot) == null; ms++) {
+            cluster.runFor(1);
+        }
+        if (added.view().ownerOf(slot) != null) {
+            cluster.runFor(random.nextBoolean() ? 0 : random.nextInt(1_000));
+            added.command(new ClusterCommand.SetSlotImporting(slot, owner.id().value()));
+            added.command(new ClusterCommand.SetSlotNode(slot, added.id().value(), 0));
         }
     }
 

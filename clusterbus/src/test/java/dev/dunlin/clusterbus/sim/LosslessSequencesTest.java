@@ -10,7 +10,10 @@ import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.CommitTracker;
 import dev.dunlin.clusterbus.engine.VoterSet;
+import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardRecord;
+import dev.dunlin.clusterbus.model.SlotRange;
+import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.clusterbus.testkit.Seeds;
 import java.util.ArrayList;
@@ -291,6 +294,59 @@ class LosslessSequencesTest {
                     cluster.runUntil(primary::serves, 10, SECONDS);
                     write(cluster);
                 });
+    }
+
+    @Test
+    void givenANodeWithASlotAndAHigherEpoch_whenItJoins_thenNoNodeRedirectsToItAndItYields() {
+        int slot = 77;
+        Seeds.forEachSeed(
+                SEEDS,
+                seed -> {
+                    var cluster = start(seed);
+                    List<SimNode> members = List.copyOf(cluster.nodes());
+                    NodeId owner = cluster.node(0).id();
+                    SimNode added = cluster.addUnknownNode();
+                    cluster.invariants.dispute(SlotSet.of(slot), added);
+                    added.command(new ClusterCommand.SetConfigEpoch(100));
+                    added.command(new ClusterCommand.AddSlots(List.of(new SlotRange(slot, slot))));
+
+                    added.command(
+                            new ClusterCommand.Meet(
+                                    cluster.node(1).ip, SimCluster.PORT, SimCluster.BUS_PORT));
+
+                    assertThat(added.view().isMine(slot)).isTrue();
+                    cluster.runUntil(
+                            () -> {
+                                for (SimNode member : members) {
+                                    assertThat(member.view().owners().owner(slot)).isEqualTo(owner);
+                                }
+                                return owner.equals(added.view().owners().owner(slot));
+                            },
+                            10,
+                            SECONDS);
+                    assertHeals(cluster);
+                });
+    }
+
+    @Test
+    void givenANewNode_whenItIsToldToTakeALosslessSlot_thenItRefuses() {
+        var cluster = start(1);
+        SimNode owner = cluster.node(0);
+        SimNode added = cluster.addUnknownNode();
+        added.command(new ClusterCommand.Meet(owner.ip, SimCluster.PORT, SimCluster.BUS_PORT));
+        cluster.runFor(3_000);
+        List<SlotRange> first = List.of(new SlotRange(0, 0));
+
+        assertThat(added.command(new ClusterCommand.SetSlotNode(0, owner.id().value(), 0)))
+                .isEqualTo(CommandResult.OK);
+        added.command(new ClusterCommand.DelSlots(first));
+        for (ClusterCommand command :
+                List.of(
+                        new ClusterCommand.AddSlots(first),
+                        new ClusterCommand.SetSlotImporting(0, owner.id().value()),
+                        new ClusterCommand.SetSlotNode(0, added.id().value(), 0))) {
+            assertThat(String.valueOf(added.command(command))).contains("CLUSTER MIGRATESLOTS");
+        }
     }
 
     @Test

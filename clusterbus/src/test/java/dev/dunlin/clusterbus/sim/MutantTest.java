@@ -117,6 +117,12 @@ class MutantTest {
                                 "if (node.slots().contains(slot)) { inSync.reply(slot);",
                                 "if (node.slots().contains(slot)) { cluster.lossless.acknowledged(node, slot, data.of(slot));")),
                 Mutant.of(
+                        "a new node may take a slot",
+                        new Edit(
+                                "engine/LosslessRefusals.java",
+                                "|| takesLosslessSlots(command, core)",
+                                "")),
+                Mutant.of(
                         "a write is committed below min-copies",
                         new Edit(
                                 "engine/CommitTracker.java",
