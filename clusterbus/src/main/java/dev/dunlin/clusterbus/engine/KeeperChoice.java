@@ -11,8 +11,9 @@ import java.util.List;
 
 /// Chooses the keepers of our shard, and replaces them one at a time.
 ///
-/// Keepers in different zones and on different machines come first, then primaries with slots. A shard needs a majority of those
-/// primaries anyway, so in a cluster of three shards such keepers fail only when the cluster does.
+/// Keepers in different zones and on different machines come first, then the other primaries with slots, then this one. A shard needs
+/// a majority of those primaries anyway, so in a cluster of three shards such keepers fail only when the cluster does. In a larger cluster,
+/// the failure of this primary costs its shard no keeper.
 ///
 /// A change takes two records. The first names the old and the new keepers, and needs a majority of both.
 final class KeeperChoice {
@@ -137,10 +138,17 @@ final class KeeperChoice {
                         USABLE_WEIGHT
                                 + (zone != 0 && zones.add(zone) ? PLACE_WEIGHT : 0)
                                 + (machines.add(machineOf(node)) ? PLACE_WEIGHT : 0)
-                                + (node.leadsSlots() ? 1 : 0);
+                                + roleWeight(node);
             }
         }
         return score;
+    }
+
+    private static int roleWeight(Node node) {
+        if (!node.leadsSlots()) {
+            return 0;
+        }
+        return node.isMyself() ? 1 : 2;
     }
 
     /// A node that does not name its machine is taken to share it with the nodes of the same zone and IP address.

@@ -5,10 +5,12 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.model.Location;
+import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,6 +45,19 @@ class KeeperPlacementTest {
             int before = cluster.lossless.acknowledgedWrites(slot);
             cluster.runUntil(() -> cluster.lossless.acknowledgedWrites(slot) > before, 30, SECONDS);
         }
+    }
+
+    @Test
+    void givenFiveShards_whenAPrimaryAndOneOfItsKeepersFail_thenItsReplicaTakesOver() {
+        var cluster = LosslessScenarios.start(1, 5, 1, SimCluster.config(), true, 1);
+        SimNode primary = cluster.node(0);
+        List<NodeId> keepers = Objects.requireNonNull(primary.view().inSync().record()).keepers();
+        assertThat(keepers).doesNotContain(primary.id(), cluster.node(5).id());
+
+        cluster.powerOff(primary);
+        cluster.powerOff(Objects.requireNonNull(cluster.byId(keepers.getFirst())));
+
+        cluster.runUntil(cluster.node(5)::serves, 10, SECONDS);
     }
 
     private static String placeOf(SimNode node) {

@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.sim;
 
 import dev.dunlin.clusterbus.engine.ClusterCommand;
+import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.wire.KeeperMessage.Kind;
 import java.util.List;
@@ -54,7 +55,11 @@ final class LosslessRaces {
         var random = new SplittableRandom(seed * 31 + 19);
         var cluster = LosslessScenarios.start(seed, SHARDS, 1, SimCluster.config(), true, 1);
         cluster.nodes().forEach(node -> node.host.busySlot = 0);
-        cluster.runFor(500 + random.nextInt(100));
+        // Alone in its zone, node 0 becomes one of its own keepers, as in a small cluster.
+        for (SimNode node : cluster.nodes()) {
+            node.locate(new Location(node.index == 0 ? 1 : 2 + node.index % 2, 0));
+        }
+        cluster.runFor(1_000 + random.nextInt(100));
         RACES.get(Math.floorMod(seed, COUNT)).accept(new LosslessRaces(cluster, random));
         new LosslessScenarios(cluster, random, SHARDS, true, 1).peace();
     }
