@@ -106,6 +106,8 @@ final class RestartCommand implements Callable<Integer> {
                             .findFirst();
             ChangeFlow.Outcome outcome;
             if (running.isPresent()) {
+                // This is refused unless the targets are those of the interrupted restart.
+                Plan _ = plan(connection);
                 restarts.requirePossible(before.getNodesList());
                 session.note("continuing " + running.get().getId() + ", which was interrupted");
                 outcome = flow.follow(running.get());

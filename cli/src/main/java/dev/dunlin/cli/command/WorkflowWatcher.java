@@ -7,6 +7,7 @@ import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.Terminal;
 import dev.dunlin.cli.output.ProgressBar;
 import dev.dunlin.cli.output.Words;
+import dev.dunlin.controlplane.v1.GetWorkflowRequest;
 import dev.dunlin.controlplane.v1.WatchWorkflowRequest;
 import dev.dunlin.controlplane.v1.Workflow;
 import dev.dunlin.controlplane.v1.WorkflowServiceGrpc;
@@ -62,7 +63,9 @@ final class WorkflowWatcher {
                         awaySinceNs = 0;
                         bar.show(last);
                         if (!last.getProgress().getRestartAddress().isEmpty()
-                                && restartedSteps.add(last.getProgress().getStepsDone())) {
+                                && !restartedSteps.contains(last.getProgress().getStepsDone())
+                                && stillAsks(last, deadlineNs)) {
+                            restartedSteps.add(last.getProgress().getStepsDone());
                             bar.done();
                             restarter.accept(last);
                         }
@@ -85,6 +88,16 @@ final class WorkflowWatcher {
             bar.done();
             removeHook(hook);
         }
+    }
+
+    /// Messages queue up while a node is being restarted, and a request is withdrawn when the restart is no longer safe.
+    private boolean stillAsks(Workflow seen, long deadlineNs) {
+        Workflow now =
+                stub(deadlineNs).get(GetWorkflowRequest.newBuilder().setId(seen.getId()).build());
+        return now.getState() == WorkflowState.WORKFLOW_STATE_RUNNING
+                && now.getProgress()
+                        .getRestartAddress()
+                        .equals(seen.getProgress().getRestartAddress());
     }
 
     private static WatchWorkflowRequest request(Workflow last) {

@@ -4,6 +4,7 @@ package dev.dunlin.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.cli.Terminal;
+import dev.dunlin.controlplane.v1.GetWorkflowRequest;
 import dev.dunlin.controlplane.v1.Progress;
 import dev.dunlin.controlplane.v1.WatchWorkflowRequest;
 import dev.dunlin.controlplane.v1.Workflow;
@@ -16,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +55,43 @@ class WorkflowWatcherTest {
             assertThat(ended.getProgress().getSlotsDone()).isEqualTo(600);
             assertThat(ended.getProgress().getKeysDone()).isEqualTo(1_700);
         }
+    }
+
+    @Test
+    void givenARequestToRestartThatWasWithdrawn_whenItsMessageIsRead_thenNoNodeIsRestarted()
+            throws Exception {
+        var withdrawn =
+                new WorkflowServiceGrpc.WorkflowServiceImplBase() {
+                    @Override
+                    public void watch(
+                            WatchWorkflowRequest request, StreamObserver<Workflow> answer) {
+                        answer.onNext(
+                                at(0, 0).toBuilder()
+                                        .setProgress(Progress.newBuilder().setRestartAddress("a:1"))
+                                        .build());
+                        answer.onNext(
+                                at(0, 0).toBuilder()
+                                        .setState(WorkflowState.WORKFLOW_STATE_FAILED)
+                                        .build());
+                        answer.onCompleted();
+                    }
+
+                    @Override
+                    public void get(GetWorkflowRequest request, StreamObserver<Workflow> answer) {
+                        answer.onNext(at(0, 0));
+                        answer.onCompleted();
+                    }
+                };
+        var sink = new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8);
+        var nobody = new BufferedReader(new StringReader(""));
+        var terminal = new Terminal(nobody, sink, sink, false, false, false, false, 0);
+        var restarted = new ArrayList<Workflow>();
+        try (var controlPlane = new OneService(withdrawn);
+                var connection = controlPlane.connect()) {
+            var _ = new WorkflowWatcher(terminal, connection).watch(at(0, 0), 0, restarted::add);
+        }
+
+        assertThat(restarted).isEmpty();
     }
 
     private static Workflow at(int slots, long keys) {

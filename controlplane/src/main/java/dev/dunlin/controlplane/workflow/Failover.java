@@ -77,7 +77,8 @@ final class Failover {
                 Plan.Kind.FAILOVER,
                 topology.fingerprint(),
                 List.of(
-                        new Step.Promote(replicaMember, primaryMember, force),
+                        new Step.Promote(
+                                replicaMember, primaryMember, force, force && primaryAnswers),
                         new Step.AwaitAgreement()),
                 List.of(),
                 warnings,

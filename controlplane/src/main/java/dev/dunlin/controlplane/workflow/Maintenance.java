@@ -27,10 +27,51 @@ public final class Maintenance {
         this.changes = changes;
     }
 
+    /// While a restart is running, this is its plan if the targets name the same nodes. So a caller can tell whether to continue it.
+    ///
     /// @param targets empty for all nodes
     public Plan restart(List<String> targets, RollingRestart.Options options) throws Refused {
         requireSettle(options.settleMs());
+        for (Workflow.Status running : changes.runner().running()) {
+            if (running.plan().kind() == Plan.Kind.RESTART) {
+                requireSameNodes(running, targets);
+                return running.plan();
+            }
+        }
         ClusterSnapshot snapshot = changes.settled();
+        return changes.keep(
+                new RollingRestart(snapshot, changes.configurations(snapshot), options)
+                        .plan(nodes(snapshot, targets), changes.drained(snapshot)));
+    }
+
+    /// A node that is down may be missing from a target, because only the node itself says on which host it is.
+    private void requireSameNodes(Workflow.Status restart, List<String> targets) throws Refused {
+        ClusterSnapshot snapshot = changes.snapshot();
+        List<ClusterNode> planned =
+                restart.plan().stepsOf(Step.RestartNode.class).stream()
+                        .flatMap(step -> snapshot.topology().node(step.node().id()).stream())
+                        .toList();
+        List<ClusterNode> named = nodes(snapshot, targets);
+        if (planned.containsAll(named)
+                && planned.stream()
+                        .allMatch(node ->
+                                named.contains(node) || snapshot.answerOf(node).isEmpty())) {
+            return;
+        }
+        List<String> names = planned.stream().map(ClusterNode::name).sorted().toList();
+        throw new Refused(
+                Refused.Code.BUSY,
+                "workflow " + restart.id() + " has not ended, and restarts other nodes than these",
+                "clusterctl restart"
+                        + (names.size() == snapshot.topology().nodes().size()
+                                ? ""
+                                : " " + String.join(" ", names))
+                        + " (to continue it), or clusterctl workflow cancel "
+                        + restart.id());
+    }
+
+    private static List<ClusterNode> nodes(ClusterSnapshot snapshot, List<String> targets)
+            throws Refused {
         var nodes = new TreeSet<>(Comparator.comparing(ClusterNode::name));
         for (String target : targets) {
             nodes.addAll(Target.of(snapshot, target).nodes());
@@ -38,9 +79,7 @@ public final class Maintenance {
         if (targets.isEmpty()) {
             nodes.addAll(snapshot.topology().nodes());
         }
-        return changes.keep(
-                new RollingRestart(snapshot, changes.configurations(snapshot), options)
-                        .plan(List.copyOf(nodes), changes.drained(snapshot)));
+        return List.copyOf(nodes);
     }
 
     public Plan drain(String target, int settleMs) throws Refused {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Carries out the restart of one node. The control plane runs no commands on machines, so it only asks its caller to restart the node.
 ///
-/// It asks when the cluster can do without the node. The step is done when the node has a new `run_id` and is in sync again.
+/// It asks for as long as the [Preconditions] hold. The step is done when the node has a new `run_id` and is in sync again.
 ///
 /// Thread: that of the workflow.
 final class NodeRestart {
@@ -22,14 +22,11 @@ final class NodeRestart {
     private final StepContext context;
     private final Step.RestartNode step;
     private final HostPort address;
-    private final long beganNs;
-    private boolean asked;
 
     NodeRestart(StepContext context, Step.RestartNode step) {
         this.context = context;
         this.step = step;
         this.address = step.node().address();
-        this.beganNs = context.pacer().nowNs();
     }
 
     void run() throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
@@ -42,38 +39,12 @@ final class NodeRestart {
         context.await(step.text(), this::unchanged);
     }
 
-    private @Nullable String restarted() throws NodeException, Failure.StepFailed {
+    private @Nullable String restarted() throws NodeException {
         if (!step.runId().equals(context.client().info(address).get("run_id"))) {
             return null;
         }
-        if (!asked) {
-            String obstacle = obstacle(context.snapshot());
-            if (obstacle != null) {
-                if (context.pacer().nowNs() - beganNs > context.retry().deadline().toNanos()) {
-                    throw new Failure.StepFailed(
-                            "NOT_SAFE",
-                            address + " cannot be restarted now: " + obstacle,
-                            STOPPED,
-                            "clusterctl check");
-                }
-                return obstacle;
-            }
-            asked = true;
-            context.meter().toRestart(address);
-        }
+        context.meter().toRestart(address);
         return "clusterctl restart is to restart " + address;
-    }
-
-    /// {@return why the node must not be stopped now, or null}
-    private @Nullable String obstacle(ClusterSnapshot snapshot) {
-        if (!step.asPrimary()
-                && snapshot.topology()
-                        .node(step.node().id())
-                        .filter(node -> !node.slots().isEmpty())
-                        .isPresent()) {
-            return "it has become a primary";
-        }
-        return RollingRestart.problem(snapshot);
     }
 
     private @Nullable String inSync() throws NodeException, Failure.StepFailed {

@@ -82,7 +82,8 @@ final class PlanCheck {
         for (Step step : plan.steps()) {
             if (step instanceof Step.AttachReplica(Step.Member replica, Step.Member primary)) {
                 tooSmall(replica, primary).ifPresent(found::add);
-            } else if (step instanceof Step.Promote(Step.Member replica, Step.Member primary, _)) {
+            } else if (step
+                    instanceof Step.Promote(Step.Member replica, Step.Member primary, _, _)) {
                 tooSmall(replica, primary).ifPresent(found::add);
             }
         }

@@ -59,7 +59,8 @@ final class RemoveNode {
         }
         steps.add(
                 new Step.ForgetNode(
-                        answers ? SlotChanges.member(node) : SlotChanges.departed(node)));
+                        answers ? SlotChanges.member(node) : SlotChanges.departed(node),
+                        node.isPrimary() ? 0 : Preconditions.copiesBeside(snapshot, node)));
         steps.add(new Step.AwaitAgreement());
         long others =
                 topology.primaries().stream()

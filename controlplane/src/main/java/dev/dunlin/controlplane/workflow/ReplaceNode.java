@@ -46,7 +46,7 @@ final class ReplaceNode {
             steps.addAll(Failover.steps(fresh.member(), leaving));
             steps.add(new Step.AwaitClients(List.of(leaving), settleMs));
         }
-        steps.add(new Step.ForgetNode(leaving));
+        steps.add(new Step.ForgetNode(leaving, Preconditions.copiesBeside(snapshot, old) + 1));
         steps.add(new Step.AwaitAgreement());
         return Plan.of(
                 Plan.Kind.REPLACE_NODE,

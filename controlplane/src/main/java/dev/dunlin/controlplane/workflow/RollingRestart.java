@@ -27,6 +27,8 @@ public final class RollingRestart {
     /// @param acceptChanges whether a node may come back without its users or its append-only file
     public record Options(int settleMs, boolean allowDowntime, boolean acceptChanges) {}
 
+    static final String REPLICAS_MIN = "min-replicas-to-write";
+
     private final ClusterSnapshot snapshot;
     private final Map<HostPort, NodeConfiguration> configurations;
     private final Options options;
@@ -56,11 +58,12 @@ public final class RollingRestart {
         return own != null ? own : disagreement(snapshot);
     }
 
-    private static @Nullable String disagreement(ClusterSnapshot snapshot) {
+    static @Nullable String disagreement(ClusterSnapshot snapshot) {
         return snapshot.agreed() ? null : "the nodes do not agree that the cluster is ok";
     }
 
-    private static @Nullable String ownProblem(ClusterSnapshot snapshot, ClusterNode node) {
+    /// {@return why this node is not in service, whatever the others agree on, or null}
+    static @Nullable String ownProblem(ClusterSnapshot snapshot, ClusterNode node) {
         if (snapshot.answerOf(node).isEmpty()) {
             return node.name() + " does not answer";
         }
@@ -139,14 +142,15 @@ public final class RollingRestart {
         return steps;
     }
 
-    private void requireWritesWithout(ClusterNode node) throws Refused {
+    /// {@return the value of [#REPLICAS_MIN] as a number; 0 if it is none}
+    static int replicasMin(String value) {
+        return value.matches("\\d{1,9}") ? Integer.parseInt(value) : 0;
+    }
+
+    /// {@return why the node's shard refuses writes while the node restarts, or null}
+    static @Nullable String downtime(ClusterSnapshot snapshot, ClusterNode node, int replicasMin) {
         ShardDurability shard = ShardDurability.of(snapshot, node);
         int others = shard.nodes().size() - 1;
-        String replicasMin =
-                configuration(shard.primary())
-                        .getOrDefault(
-                                new ConfigItem(ConfigItem.Kind.SETTING, "min-replicas-to-write"),
-                                "");
         String loss = null;
         if (others == 0) {
             loss =
@@ -157,15 +161,25 @@ public final class RollingRestart {
             loss =
                     "refuses writes during the restart, because min-copies is "
                             + shard.newest().copiesMin();
-        } else if (replicasMin.matches("\\d{1,9}") && others - 1 < Integer.parseInt(replicasMin)) {
+        } else if (others - 1 < replicasMin) {
             loss =
                     "refuses writes during the restart, because min-replicas-to-write is "
                             + replicasMin;
         }
-        if (loss == null || !shard.hasSlots()) {
+        return loss == null || !shard.hasSlots()
+                ? null
+                : "the shard of " + shard.primary().name() + " " + loss;
+    }
+
+    private void requireWritesWithout(ClusterNode node) throws Refused {
+        ShardDurability shard = ShardDurability.of(snapshot, node);
+        String setting =
+                configuration(shard.primary())
+                        .getOrDefault(new ConfigItem(ConfigItem.Kind.SETTING, REPLICAS_MIN), "");
+        String text = downtime(snapshot, node, replicasMin(setting));
+        if (text == null) {
             return;
         }
-        String text = "the shard of " + shard.primary().name() + " " + loss;
         if (!options.allowDowntime()) {
             throw new Refused(
                     Refused.Code.PRECONDITION,
@@ -198,6 +212,7 @@ public final class RollingRestart {
                 info.getOrDefault("run_id", ""),
                 asPrimary,
                 options.acceptChanges() ? List.of() : users,
-                !options.acceptChanges() && Info.number(info, "aof_enabled", 0) == 1);
+                !options.acceptChanges() && Info.number(info, "aof_enabled", 0) == 1,
+                options.allowDowntime());
     }
 }

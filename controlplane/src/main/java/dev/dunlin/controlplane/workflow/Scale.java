@@ -201,11 +201,9 @@ public final class Scale {
         if (!leavingPrimaries.isEmpty()) {
             steps.add(new Step.AwaitClients(SlotChanges.members(leavingPrimaries), settleMs));
         }
-        for (Step.Member node :
-                SlotChanges.members(
-                        Stream.concat(leavingReplicas.stream(), leavingPrimaries.stream())
-                                .toList())) {
-            steps.add(new Step.ForgetNode(node));
+        for (ClusterNode node :
+                Stream.concat(leavingReplicas.stream(), leavingPrimaries.stream()).toList()) {
+            steps.add(new Step.ForgetNode(SlotChanges.member(node), copiesLeft(node)));
         }
         if (!leavingReplicas.isEmpty() || !leavingPrimaries.isEmpty()) {
             steps.add(new Step.AwaitAgreement());
@@ -227,6 +225,17 @@ public final class Scale {
                                 "without replicas, no node can take over from a primary that fails")
                         : List.of(),
                 0);
+    }
+
+    /// {@return how many nodes that are in service stay in the shard that this node leaves}
+    private int copiesLeft(ClusterNode leaving) {
+        return (int)
+                staying.stream()
+                        .filter(shard ->
+                                !shard.isEmpty() && shard.getFirst().id().equals(leaving.primary()))
+                        .flatMap(List::stream)
+                        .filter(node -> RollingRestart.ownProblem(snapshot, node) == null)
+                        .count();
     }
 
     /// Adds the steps with which the nodes join. {@return the topology after these}

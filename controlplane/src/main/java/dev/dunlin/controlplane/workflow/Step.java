@@ -170,7 +170,14 @@ public sealed interface Step {
 
     /// Lets everybody forget a node that owns nothing, and resets the node itself when it still
     /// answers.
-    record ForgetNode(Member node) implements Step {
+    ///
+    /// @param copiesLeft how many nodes in service its shard is planned to keep
+    record ForgetNode(Member node, int copiesLeft) implements Step {
+        /// For a node that is gone.
+        public ForgetNode(Member node) {
+            this(node, 0);
+        }
+
         @Override
         public String text() {
             return "forget " + node.address() + " on all other nodes and reset it";
@@ -178,7 +185,15 @@ public sealed interface Step {
     }
 
     /// Makes a replica the primary of its shard.
-    record Promote(Member replica, Member primary, boolean force) implements Step {
+    ///
+    /// @param primaryAnswered whether force was approved although the primary answered
+    record Promote(Member replica, Member primary, boolean force, boolean primaryAnswered)
+            implements Step {
+        /// Force, if any, is for a primary that is down.
+        public Promote(Member replica, Member primary, boolean force) {
+            this(replica, primary, force, false);
+        }
+
         @Override
         public String text() {
             return "promote "
@@ -275,8 +290,14 @@ public sealed interface Step {
     /// @param asPrimary whether it is restarted although it owns slots
     /// @param users the ACL users that it must have afterwards
     /// @param appendOnly whether it must have an append-only file afterwards
+    /// @param allowDowntime whether its shard may refuse writes meanwhile
     record RestartNode(
-            Member node, String runId, boolean asPrimary, List<String> users, boolean appendOnly)
+            Member node,
+            String runId,
+            boolean asPrimary,
+            List<String> users,
+            boolean appendOnly,
+            boolean allowDowntime)
             implements Step {
         /// Copies the list.
         public RestartNode {

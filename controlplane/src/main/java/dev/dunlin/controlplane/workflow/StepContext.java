@@ -4,7 +4,10 @@ package dev.dunlin.controlplane.workflow;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.nodeclient.Reply;
+import dev.dunlin.controlplane.topology.ClusterNode;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param slotsPerSecondMax the limit of the moves as it is now, 0 for none
 /// @param paused whether an operator has paused the workflow
+/// @param step the one that runs; null between steps
 record StepContext(
         NodeClient client,
         KnownNodes known,
@@ -26,7 +30,34 @@ record StepContext(
         ProgressMeter meter,
         CountDownLatch cancelled,
         IntSupplier slotsPerSecondMax,
-        BooleanSupplier paused) {
+        BooleanSupplier paused,
+        @Nullable Step step)
+        implements Preconditions.Cluster {
+    StepContext(
+            NodeClient client,
+            KnownNodes known,
+            WorkflowStore store,
+            Pacer pacer,
+            RetryPolicy retry,
+            BackoffLimits backoff,
+            ProgressMeter meter,
+            CountDownLatch cancelled,
+            IntSupplier slotsPerSecondMax,
+            BooleanSupplier paused) {
+        this(
+                client,
+                known,
+                store,
+                pacer,
+                retry,
+                backoff,
+                meter,
+                cancelled,
+                slotsPerSecondMax,
+                paused,
+                null);
+    }
+
     /// Something a step waits for.
     @FunctionalInterface
     interface Condition {
@@ -34,8 +65,39 @@ record StepContext(
         @Nullable String missing() throws NodeException, Failure.StepFailed;
     }
 
-    ClusterSnapshot snapshot() throws NodeException {
+    /// {@return the context in which [#await] checks the [Preconditions] of this step}
+    StepContext of(Step next) {
+        return new StepContext(
+                client,
+                known,
+                store,
+                pacer,
+                retry,
+                backoff,
+                meter,
+                cancelled,
+                slotsPerSecondMax,
+                paused,
+                next);
+    }
+
+    @Override
+    public ClusterSnapshot snapshot() throws NodeException {
         return known.snapshot();
+    }
+
+    @Override
+    public int replicasMin(ClusterNode node) throws NodeException {
+        if (node.address() == null) {
+            return 0;
+        }
+        List<String> command = List.of("CONFIG", "GET", RollingRestart.REPLICAS_MIN);
+        return RollingRestart.replicasMin(
+                client.pipeline(node.address(), 0, List.of(command))
+                        .getFirst()
+                        .fields()
+                        .getOrDefault(RollingRestart.REPLICAS_MIN, new Reply.Nil())
+                        .string());
     }
 
     boolean isCancelled() {
@@ -69,6 +131,8 @@ record StepContext(
     }
 
     /// Checks `condition` until it holds. Errors of nodes count as "not yet" if they can pass.
+    ///
+    /// A condition may act on the nodes, so it runs only right after the preconditions of the step were found to hold.
     void await(String what, Condition condition)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         await(what, retry.deadline(), condition);
@@ -78,11 +142,14 @@ record StepContext(
     void await(String what, Duration deadline, Condition condition)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         long deadlineNs = pacer.nowNs() + deadline.toNanos();
+        long safeNs = pacer.nowNs();
         while (true) {
             stopIfCancelled();
+            String obstacle = null;
             String missing;
             try {
-                missing = condition.missing();
+                obstacle = obstacle();
+                missing = obstacle != null ? obstacle : condition.missing();
             } catch (NodeException e) {
                 if (!e.isTransient()) {
                     throw new Failure.StepFailed(
@@ -96,7 +163,18 @@ record StepContext(
             if (missing == null) {
                 return;
             }
-            if (pacer.nowNs() - deadlineNs >= 0) {
+            long nowNs = pacer.nowNs();
+            boolean late = nowNs - deadlineNs >= 0;
+            if (obstacle == null) {
+                safeNs = nowNs;
+            } else if (late || nowNs - safeNs >= retry.deadline().toNanos()) {
+                throw new Failure.StepFailed(
+                        "NOT_SAFE",
+                        "cannot " + what + " now: " + obstacle,
+                        "the steps before it are done, and no later one has begun",
+                        "clusterctl check, then the same command again (or clusterctl workflow retry WORKFLOW)");
+            }
+            if (late) {
                 throw new Failure.StepFailed(
                         "TIMEOUT",
                         what + ": not within " + deadline.toSeconds() + " s: " + missing,
@@ -105,6 +183,20 @@ record StepContext(
             }
             meter.stalled(missing);
             pause(retry.poll());
+        }
+    }
+
+    /// The caller acts on a request to restart a node at any later time, so the request stands only while the preconditions hold.
+    private @Nullable String obstacle() throws NodeException {
+        boolean safe = false;
+        try {
+            String obstacle = step == null ? null : Preconditions.obstacle(step, this);
+            safe = obstacle == null;
+            return obstacle;
+        } finally {
+            if (!safe) {
+                meter.toRestart(null);
+            }
         }
     }
 }

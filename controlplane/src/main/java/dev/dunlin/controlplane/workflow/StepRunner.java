@@ -27,8 +27,9 @@ final class StepRunner {
 
     private StepRunner() {}
 
-    static void run(StepContext context, Step step)
+    static void run(StepContext workflow, Step step)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        StepContext context = workflow.of(step);
         switch (step) {
             case Step.AssignSlots assign -> assignSlots(context, assign);
             case Step.SetEpoch set -> setEpoch(context, set);
@@ -398,7 +399,7 @@ final class StepRunner {
                         context.client()
                                 .failover(
                                         step.replica().address(),
-                                        step.force()
+                                        Preconditions.isForced(step, context.snapshot())
                                                 ? NodeClient.FailoverMode.FORCE
                                                 : NodeClient.FailoverMode.COORDINATED);
                         askedNs[0] = nowNs;

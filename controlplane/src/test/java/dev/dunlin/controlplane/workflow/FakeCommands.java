@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
+import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.StoredConfiguration;
 import dev.dunlin.controlplane.nodeclient.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /// The commands of a Dunlin node in a [FakeCluster] that the control plane sends as plain words.
 final class FakeCommands {
@@ -28,6 +30,16 @@ final class FakeCommands {
                             Objects.requireNonNull(stored),
                             StoredConfiguration.parse(words.get(2)),
                             words.contains("FORCE"));
+            case "CONFIG GET" ->
+                    new Reply.Array(
+                            node.configuration.entrySet().stream()
+                                    .filter(item ->
+                                            item.getKey().kind() == ConfigItem.Kind.SETTING
+                                                    && words.contains(item.getKey().name()))
+                                    .flatMap(item ->
+                                            Stream.of(item.getKey().name(), item.getValue()))
+                                    .<Reply>map(Reply.Text::new)
+                                    .toList());
             case "CLUSTER SLOT-LOAD" -> slotLoad(cluster, node);
             default -> new Reply.Failed("ERR unknown command");
         };

@@ -392,8 +392,7 @@ class MaintenanceWorkflowTest {
 
             assertThat(status.failure())
                     .asString()
-                    .contains(
-                            "127.0.0.1:7005 cannot be restarted now: 127.0.0.1:7006 does not answer");
+                    .contains("cannot restart 127.0.0.1:7005 now: 127.0.0.1:7006 does not answer");
             assertThat(cluster.nodes.values()).filteredOn(node -> node.runs > 1).hasSize(1);
         }
     }
