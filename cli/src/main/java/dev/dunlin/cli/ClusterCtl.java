@@ -38,7 +38,7 @@ public final class ClusterCtl {
                     ? run(terminal, environment, "--help")
                     : run(terminal, environment, args[1], "--help");
         }
-        return Commands.commandLine(new Session(terminal, environment), args).execute(args);
+        return Commands.execute(new Session(terminal, environment), args);
     }
 
     /// Turns off what libraries would set up at each start, although no command needs it.

@@ -35,6 +35,19 @@ public final class Commands {
             })
     static final class Root {}
 
+    /// Runs one command. {@return its exit status}
+    public static int execute(Session session, String... args) {
+        CommandLine line = commandLine(session, args);
+        String[] words = args.clone();
+        // picocli replaces @FILE by the words in that file, and @@ by @. A reason is text.
+        for (int i = 1; i < words.length && line.isExpandAtFiles(); i++) {
+            if (args[i - 1].equals("--reason") && args[i].matches("(?s)@[^@].*")) {
+                words[i] = "@" + args[i];
+            }
+        }
+        return line.execute(words);
+    }
+
     /// {@return the command line of this session} If `args` begin with a command, the others may be
     /// left out, which saves time.
     public static CommandLine commandLine(Session session, String... args) {

@@ -9,6 +9,7 @@ import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.Results;
+import dev.dunlin.controlplane.secrets.NodeLogin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,9 +107,11 @@ final class ImportCommand implements Callable<Integer> {
 
     private LoadCounts fromServer(List<String> seeds, Load load, DataRun run) throws IOException {
         var environment = session.environment();
+        NodeLogin login = source.login(environment);
+        login.warning().ifPresent(text -> run.progress().note("warning: " + text));
         var live =
                 new LiveImport(
-                        cluster.servers(seeds, source.login(environment), run),
+                        cluster.servers(seeds, login, run),
                         load,
                         DataOptions.scratch(environment),
                         run.progress());

@@ -50,13 +50,28 @@ final class PasswordOptions {
         Path path = file == null ? null : environment.workingDirectory().resolve(file);
         return new NodeLogin(
                 user == null ? environment.variable("DUNLIN_USER") : user,
-                path == null ? password(session) : firstPassword(path),
+                path == null ? password(session) : firstPassword(session, path),
                 path,
                 tls);
     }
 
-    private static String firstPassword(Path path) {
+    /// {@return the password of this login, for a cluster that is to get it}
+    static String newPassword(Session session, NodeLogin login) {
+        Path path = login.passwordFile();
         try {
+            return path == null
+                    ? login.password()
+                    : Passwords.readNew(path, session::note).all().getFirst();
+        } catch (IOException e) {
+            throw CliException.usage(String.valueOf(e.getMessage()), "clusterctl up --help");
+        }
+    }
+
+    private static String firstPassword(Session session, Path path) {
+        try {
+            new NodeLogin("", "", path, null)
+                    .warning()
+                    .ifPresent(text -> session.note("warning: " + text));
             return Passwords.read(path).all().getFirst();
         } catch (IOException e) {
             throw CliException.usage(

@@ -186,7 +186,7 @@ final class UpCommand implements Callable<Integer> {
                         "a new cluster has only the user \"default\"",
                         "clusterctl up without --user and DUNLIN_USER");
             }
-            secrets.create(login.password());
+            secrets.create(PasswordOptions.newPassword(session, login));
         } else if (!secrets.exist()) {
             session.note(
                     "this cluster was made without a password: only its control plane gets this one, the nodes stay as they are");

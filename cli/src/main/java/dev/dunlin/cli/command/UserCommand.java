@@ -141,7 +141,9 @@ final class UserCommand implements Callable<Integer> {
         try {
             return passwordFile == null
                     ? List.of()
-                    : Passwords.read(session.environment().workingDirectory().resolve(passwordFile))
+                    : Passwords.readNew(
+                                    session.environment().workingDirectory().resolve(passwordFile),
+                                    session::note)
                             .all();
         } catch (IOException e) {
             throw CliException.usage(String.valueOf(e.getMessage()), "clusterctl user --help");

@@ -10,17 +10,18 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/// A control plane that has only the service that a test gives it.
+/// A control plane that has only the services that a test gives it.
 final class OneService implements AutoCloseable {
     private final Server server;
 
-    OneService(BindableService service) throws IOException {
-        server =
+    OneService(BindableService... services) throws IOException {
+        var builder =
                 NettyServerBuilder.forAddress(
-                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                        .addService(service)
-                        .build()
-                        .start();
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        for (BindableService service : services) {
+            builder.addService(service);
+        }
+        server = builder.build().start();
     }
 
     String address() {

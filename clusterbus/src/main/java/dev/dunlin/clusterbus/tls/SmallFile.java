@@ -42,4 +42,9 @@ public final class SmallFile {
                 .filter(line -> !line.isEmpty())
                 .toList();
     }
+
+    /// {@return whether a line in a file of secrets is a comment} A secret may begin with `#` too, but then no space follows.
+    public static boolean isComment(String line) {
+        return line.matches("#+(\\s.*)?");
+    }
 }

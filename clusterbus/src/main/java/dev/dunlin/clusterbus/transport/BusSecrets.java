@@ -30,9 +30,13 @@ public record BusSecrets(List<String> all) {
         all = List.copyOf(all);
     }
 
-    /// Reads one secret from each line.
+    /// Reads one secret from each line that is not a comment.
     public static BusSecrets read(Path file) throws IOException {
         List<String> lines = SmallFile.lines(file);
+        // Earlier releases took every line, so a file of nothing but such lines holds secrets.
+        if (!lines.stream().allMatch(SmallFile::isComment)) {
+            lines = lines.stream().filter(line -> !SmallFile.isComment(line)).toList();
+        }
         if (lines.isEmpty()
                 || lines.size() > COUNT_MAX
                 || lines.stream().anyMatch(line -> line.length() < CHARS_MIN)) {

@@ -80,6 +80,15 @@ class SecretHandshakeTest {
     }
 
     @Test
+    void givenAComment_whenRead_thenItIsNoSecret(@TempDir Path directory) throws IOException {
+        Path file =
+                Files.writeString(
+                        directory.resolve("secret"), "# the secret of the bus\n" + SECRET + "\n");
+
+        assertThat(BusSecrets.read(file).all()).containsExactly(SECRET);
+    }
+
+    @Test
     void givenAnEmptyOrShortSecret_whenRead_thenItIsRefused(@TempDir Path directory)
             throws IOException {
         for (String text : List.of("\n", SECRET + "\nshort\n")) {

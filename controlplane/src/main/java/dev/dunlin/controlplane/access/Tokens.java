@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.clusterbus.tls.SmallFile;
 import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class Tokens {
     /// Throws `IllegalArgumentException` with the number of the entry that is wrong, but not its
     /// content.
     public static Tokens parse(List<String> lines) {
+        requireText(lines);
         var tokens = new Tokens();
         for (String line : lines) {
             if (!line.startsWith("#")) {
@@ -47,18 +49,29 @@ public final class Tokens {
         callers.put(words[2], new Caller(words[1], role));
     }
 
+    private static void requireText(List<String> lines) {
+        require(
+                lines.stream().noneMatch(line -> line.indexOf('\0') >= 0),
+                "it has zero bytes, as UTF-16 without a byte order mark has; save it as UTF-8");
+    }
+
     private static void require(boolean holds, String otherwise) {
         if (!holds) {
             throw new IllegalArgumentException(otherwise);
         }
     }
 
-    /// {@return the token that a client sends: the only word of `lines`, or the first token if they
+    /// {@return the token that a client sends: the only word of `lines` beside comments, or the first token if they
     /// are a token file}
     ///
     /// Throws `IllegalArgumentException` when they are neither.
     public static String toSend(List<String> lines) {
-        String text = String.join("\n", lines).strip();
+        requireText(lines);
+        String text =
+                String.join(
+                                "\n",
+                                lines.stream().filter(line -> !SmallFile.isComment(line)).toList())
+                        .strip();
         if (!BLANKS.matcher(text).find()) {
             require(TOKEN.matcher(text).matches(), TOKEN_RULE);
             return text;

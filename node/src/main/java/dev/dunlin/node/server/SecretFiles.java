@@ -96,7 +96,16 @@ final class SecretFiles {
                     "a line of {} begins with #, and is a password like any other line; remove it if it is meant as a comment",
                     directive.name());
         }
+        if (lines.stream().anyMatch(line -> !isUtf8(line))) {
+            LOG.warn(
+                    "a password in {} is not UTF-8 text, so most clients and other nodes cannot send it; save the file as UTF-8",
+                    directive.name());
+        }
         return lines;
+    }
+
+    private static boolean isUtf8(String bytes) {
+        return new String(bytes.getBytes(ISO_8859_1), UTF_8).indexOf('\uFFFD') < 0;
     }
 
     private void masterAuth(String bytes) throws IOException {
