@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.backup.configuration.ServerConfiguration;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.BlockInput;
 import dev.dunlin.backup.run.Parallel;
@@ -13,6 +15,7 @@ import dev.dunlin.backup.server.Shard;
 import dev.dunlin.backup.server.Snapshot;
 import dev.dunlin.backup.store.Digests;
 import dev.dunlin.backup.store.Store;
+import dev.dunlin.clusterbus.model.StoredConfiguration;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.time.Instant;
@@ -20,6 +23,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /// Makes a backup.
@@ -48,9 +52,12 @@ public final class Backup {
                     "name its parent directory");
         }
         // A connection that fails from the start is not worth a second attempt.
-        servers.withRetries(progress, servers::shards);
+        Optional<StoredConfiguration> configuration =
+                servers.withRetries(
+                        progress,
+                        () -> ServerConfiguration.forBackup(servers, servers.shards(), progress));
         try {
-            return attempt(servers, ClusterSnapshot.Content.DATA, store, progress);
+            return attempt(servers, ClusterSnapshot.Content.DATA, configuration, store, progress);
         } catch (BackupException e) {
             if (e.kind() != BackupException.Kind.LOST) {
                 throw e;
@@ -59,17 +66,22 @@ public final class Backup {
                     "warning: "
                             + e.getMessage()
                             + "; retrying once, with snapshots that the nodes first save to disk");
-            return attempt(servers, ClusterSnapshot.Content.SAVED_DATA, store, progress);
+            return attempt(
+                    servers, ClusterSnapshot.Content.SAVED_DATA, configuration, store, progress);
         }
     }
 
     private static Made attempt(
-            Servers servers, ClusterSnapshot.Content content, Store store, Progress progress)
+            Servers servers,
+            ClusterSnapshot.Content content,
+            Optional<StoredConfiguration> configuration,
+            Store store,
+            Progress progress)
             throws IOException {
         try (ClusterSnapshot clusterSnapshot = ClusterSnapshot.take(servers, content, progress)) {
             var backup = new Backup(store, Catalog.folderAt(Instant.now()));
             try {
-                return backup.write(clusterSnapshot, progress);
+                return backup.write(clusterSnapshot, configuration, progress);
             } catch (IOException e) {
                 backup.discard(progress);
                 throw e;
@@ -77,7 +89,11 @@ public final class Backup {
         }
     }
 
-    private Made write(ClusterSnapshot clusterSnapshot, Progress progress) throws IOException {
+    private Made write(
+            ClusterSnapshot clusterSnapshot,
+            Optional<StoredConfiguration> configuration,
+            Progress progress)
+            throws IOException {
         var phase = progress.begin("backing up", clusterSnapshot.keys());
         Map<Snapshot, Manifest.ShardFile> files = new LinkedHashMap<>();
         for (Snapshot snapshot : clusterSnapshot.snapshots()) {
@@ -94,6 +110,9 @@ public final class Backup {
                 StoredBackup.MANIFEST,
                 new Manifest(Manifest.FORMAT, clusterSnapshot.keys(), List.copyOf(files.values()))
                         .toBytes());
+        if (configuration.isPresent()) {
+            put(StoredBackup.CONFIGURATION, configuration.get().text().getBytes(ISO_8859_1));
+        }
         List<Long> keys =
                 Parallel.map(
                         List.copyOf(files.entrySet()),
@@ -120,7 +139,10 @@ public final class Backup {
 
     private <T> T file(String name, Parallel.Task<BlockInput.Tap, T> writer) throws IOException {
         MessageDigest sum = Digests.sha256();
-        try (Store.Upload upload = store.write(folder + name)) {
+        try (Store.Upload upload =
+                name.equals(StoredBackup.CONFIGURATION)
+                        ? store.writePrivate(folder + name)
+                        : store.write(folder + name)) {
             T result =
                     writer.run((bytes, index, count) -> {
                         sum.update(bytes, index, count);

@@ -16,12 +16,14 @@ import dev.dunlin.formats.rdb.RdbFormatException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.AccessDeniedException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -29,11 +31,13 @@ import java.util.regex.Pattern;
 ///
 /// ```
 /// manifest.json   which file has which slots; written first
+/// configuration   settings and users; older backups lack it
 /// shard-0.rdb     a plain RDB file for each shard
 /// SHA256SUMS      as sha256sum writes it; written last and deleted first, so it marks a complete backup
 /// ```
 public final class StoredBackup {
     static final String MANIFEST = "manifest.json";
+    static final String CONFIGURATION = "configuration";
     static final String SUMS = "SHA256SUMS";
     private static final Predicate<String> SHARD_FILE =
             Pattern.compile("shard-\\d+\\.rdb").asMatchPredicate();
@@ -86,6 +90,9 @@ public final class StoredBackup {
         }
         try {
             shardInputs();
+            if (hasConfiguration()) {
+                requireFile(CONFIGURATION);
+            }
             return State.COMPLETE;
         } catch (BackupException e) {
             return switch (e.kind()) {
@@ -123,7 +130,7 @@ public final class StoredBackup {
     /// Keeps files that are not part of the backup.
     void delete() throws IOException {
         store.delete(folder, SUMS::equals);
-        store.delete(folder, SHARD_FILE.or(MANIFEST::equals));
+        store.delete(folder, SHARD_FILE.or(MANIFEST::equals).or(CONFIGURATION::equals));
     }
 
     /// {@return the shards, each of which compares its checksum whenever it is read}
@@ -135,13 +142,42 @@ public final class StoredBackup {
     public void verify(Progress progress) throws IOException {
         var phase = progress.begin("checking", bytes());
         Parallel.map(shardInputs(), FILES_AT_ONCE, shard -> shard.checked(phase, _ -> 0L));
+        try {
+            var _ = configuration();
+        } catch (AccessDeniedException e) {
+            progress.note(
+                    "warning: "
+                            + e.getFile()
+                            + " is not verified, because only its owner may read it");
+        }
     }
 
-    private List<ShardInput> shardInputs() throws IOException {
+    /// {@return whether it was made with settings and users}
+    public boolean hasConfiguration() throws IOException {
+        return sums().containsKey(CONFIGURATION);
+    }
+
+    /// {@return the settings and users, with their password hashes; empty if it was made without}
+    public Optional<byte[]> configuration() throws IOException {
+        Map<String, String> sums = sums();
+        if (!sums.containsKey(CONFIGURATION) && !files.containsKey(CONFIGURATION)) {
+            return Optional.empty();
+        }
+        byte[] content = text(CONFIGURATION);
+        requireSum(CONFIGURATION, Digests.sha256().digest(content), sums);
+        return Optional.of(content);
+    }
+
+    private Map<String, String> sums() throws IOException {
         Map<String, String> sums = new HashMap<>();
         SUM_LINE.matcher(new String(text(SUMS), UTF_8))
                 .results()
                 .forEach(line -> sums.put(line.group(2), line.group(1)));
+        return sums;
+    }
+
+    private List<ShardInput> shardInputs() throws IOException {
+        Map<String, String> sums = sums();
         byte[] manifest = text(MANIFEST);
         requireSum(MANIFEST, Digests.sha256().digest(manifest), sums);
         List<ShardInput> inputs = new ArrayList<>();

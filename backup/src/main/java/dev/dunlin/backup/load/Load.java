@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.backup.load;
 
+import dev.dunlin.backup.configuration.StoredLibraries;
 import dev.dunlin.backup.run.BackupException;
 import dev.dunlin.backup.run.Parallel;
 import dev.dunlin.backup.run.Progress;
@@ -66,6 +67,11 @@ public final class Load {
         confirm(pass);
         releaseTimes(pass);
         return pass.tally();
+    }
+
+    /// Throws if [#run] would refuse the target before it reads any data.
+    public void requireTarget() throws IOException {
+        Target _ = target();
     }
 
     /// {@return the target, once its slots have stable owners} Throws if it must be empty and is
@@ -173,6 +179,7 @@ public final class Load {
                         "raise maxmemory, or add shards");
             }
         }
+        StoredLibraries.reload(servers, pass.target().shards(), progress);
         state = State.TIMES_HELD;
     }
 

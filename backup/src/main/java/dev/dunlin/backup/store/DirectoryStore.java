@@ -78,6 +78,15 @@ public final class DirectoryStore implements Store {
 
     @Override
     public Upload write(String path) throws IOException {
+        return write(path, "rw-r-----");
+    }
+
+    @Override
+    public Upload writePrivate(String path) throws IOException {
+        return write(path, "rw-------");
+    }
+
+    private Upload write(String path, String permissions) throws IOException {
         Path unfinished = root.resolve(path + UNFINISHED);
         Path folder = Files.createDirectories(Objects.requireNonNull(unfinished.getParent()));
         FileChannel file =
@@ -85,7 +94,7 @@ public final class DirectoryStore implements Store {
                         unfinished,
                         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                         PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-r-----")));
+                                PosixFilePermissions.fromString(permissions)));
         return new Upload() {
             private long unsynced;
 

@@ -38,6 +38,11 @@ public interface Store extends Closeable {
 
     Upload write(String path) throws IOException;
 
+    /// Same, for a file with password hashes. Where files have owners, only its owner may read it.
+    default Upload writePrivate(String path) throws IOException {
+        return write(path);
+    }
+
     /// Deletes the files of a directory whose names match, finished or not, and the directory if
     /// that leaves it empty.
     void delete(String folder, Predicate<String> names) throws IOException;
