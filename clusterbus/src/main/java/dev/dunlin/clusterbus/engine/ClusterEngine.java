@@ -253,6 +253,9 @@ public final class ClusterEngine {
     }
 
     private CommandResult run(ClusterCommand command) {
+        if (command instanceof ClusterCommand.AddSlots add && lossless.firstSlots.handles(add)) {
+            return lossless.firstSlots.add(add);
+        }
         CommandResult refusal = LosslessRefusals.of(command, core);
         if (refusal != null) {
             return refusal;

@@ -14,6 +14,7 @@ final class LosslessMode {
     final RecordExchange exchange;
     final SlotTransfers transfers;
     final ModeSwitch modeSwitch;
+    final FirstSlots firstSlots;
 
     private final Core core;
     private final WriteLease lease;
@@ -38,6 +39,7 @@ final class LosslessMode {
         keepers = new KeeperChoice(core, terms, departures);
         transfers = new SlotTransfers(core, terms);
         modeSwitch = new ModeSwitch(core, terms, lease, keepers, transfers);
+        firstSlots = new FirstSlots(core, terms, lease);
         views = new InSyncViews(core, terms, set, transfers);
     }
 
