@@ -51,6 +51,7 @@ public interface InfoFacts {
     ///
     /// @param durability null until the node has joined, because only then does it know its mode
     /// @param configurationVersion that of the stored configuration
+    /// @param aofDirectives where `appendonly` and `appendfsync` come from
     /// @param location `cluster-announce-location`
     /// @param promotion see [Promotions#fields]
     record Membership(
@@ -58,6 +59,7 @@ public interface InfoFacts {
             long longestLeaseWaitMs,
             @Nullable DurabilityFacts durability,
             long configurationVersion,
+            Map<String, String> aofDirectives,
             String location,
             Map<String, String> promotion) {}
 

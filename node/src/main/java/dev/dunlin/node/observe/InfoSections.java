@@ -84,6 +84,7 @@ public final class InfoSections {
                     .field("cluster_lease_wait_max_ms", membership.longestLeaseWaitMs())
                     .field("stored_configuration_version", membership.configurationVersion())
                     .field("announced_location", membership.location());
+            membership.aofDirectives().forEach(text::field);
             membership.promotion().forEach(text::field);
             DurabilityFacts durability = membership.durability();
             if (durability != null) {

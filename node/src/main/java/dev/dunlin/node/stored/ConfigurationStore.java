@@ -7,12 +7,15 @@ import dev.dunlin.node.acl.RuleException;
 import dev.dunlin.node.acl.User;
 import dev.dunlin.node.acl.UserSources;
 import dev.dunlin.node.config.Directives;
+import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.config.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,6 +80,27 @@ public final class ConfigurationStore {
 
     public StoredConfiguration current() {
         return current;
+    }
+
+    /// {@return the fields of INFO that say where the directives of lossless mode come from}
+    ///
+    /// `own` is the value that the node was started with. A `stored` value replaces it at the next start.
+    public Map<String, String> aofDirectives() {
+        var fields = new LinkedHashMap<String, String>();
+        for (Setting<?> setting : List.of(Directives.APPEND_ONLY, Directives.APPEND_FSYNC)) {
+            String text = "now=" + settings.text(setting) + ",own=" + storedSettings.own(setting);
+            StoredConfiguration.Entry entry =
+                    current.entries().get(new ConfigItem(ConfigItem.Kind.SETTING, setting.name()));
+            if (entry != null) {
+                text +=
+                        ",stored="
+                                + entry.value().toLowerCase(Locale.ROOT)
+                                + ",version="
+                                + entry.version();
+            }
+            fields.put("directive_" + setting.name(), text);
+        }
+        return fields;
     }
 
     public StoredLibraries libraries() {

@@ -25,6 +25,11 @@ final class StoredSettings {
         this.own = settings.copy();
     }
 
+    /// {@return the value in the node's own files and command line}
+    String own(Setting<?> setting) {
+        return own.text(setting);
+    }
+
     /// Checks names and values. A part of the node may still refuse the change when it is made.
     void check(Map<ConfigItem, String> set, List<ConfigItem> removed) throws ConfigurationRefused {
         change(settings.copy(), set, removed);

@@ -61,6 +61,19 @@ class StoredConfigurationNodeTest {
     }
 
     @Test
+    void givenAStoredAppendfsync_whenInfoIsRead_thenItShowsWhereEachValueComesFrom()
+            throws Exception {
+        Node node = startPrimary("appendfsync", "no");
+        var appendfsync = new ConfigItem(ConfigItem.Kind.SETTING, "appendfsync");
+        apply(node, StoredConfiguration.EMPTY.next(Map.of(appendfsync, "ALWAYS"), List.of()));
+        TestNodes.ask(node, "CONFIG", "SET", "appendfsync", "everysec");
+
+        assertThat(TestNodes.info(node, "directive_appendfsync"))
+                .isEqualTo("now=everysec,own=no,stored=always,version=1");
+        assertThat(TestNodes.info(node, "directive_appendonly")).isEqualTo("now=no,own=no");
+    }
+
+    @Test
     void
             givenNoPersistence_whenTheNodeRestarts_thenItHasItsSettingsUsersAndLibrariesAndARemovalRestoresItsOwn()
                     throws Exception {

@@ -355,6 +355,7 @@ public final class NodeFacts implements InfoFacts {
                         waits.longestMs(ctx.steadyMs()),
                         services.cluster() == null ? null : services.inSync().facts(),
                         services.storedConfiguration().current().version(),
+                        services.storedConfiguration().aofDirectives(),
                         settings.get(Directives.CLUSTER_ANNOUNCE_LOCATION),
                         services.observation().promotions().fields(ctx.steadyMs()))
                 : null;
