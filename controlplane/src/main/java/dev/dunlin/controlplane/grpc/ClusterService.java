@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.grpc;
 
 import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.v1.ChangeResponse;
 import dev.dunlin.controlplane.v1.ClusterServiceGrpc;
@@ -49,7 +50,8 @@ public final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplB
                                     changes.createCluster(
                                             addresses,
                                             request.getReplicasPerShard(),
-                                            request.getAcceptNoFailover()));
+                                            request.getAcceptNoFailover(),
+                                            Durability.ASYNC));
                 });
     }
 

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.health;
 
 import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
+import dev.dunlin.controlplane.nodeclient.AofDirective;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
@@ -11,6 +12,7 @@ import dev.dunlin.controlplane.topology.Durability;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -23,7 +25,8 @@ final class DurabilityChecks {
                     Check.SHARD_STOPPED,
                     Check.IN_SYNC_SET_INCOMPLETE,
                     Check.MIXED_DURABILITY,
-                    Check.MIXED_STRENGTHS);
+                    Check.MIXED_STRENGTHS,
+                    Check.DIRECTIVES_NOT_STORED);
 
     private DurabilityChecks() {}
 
@@ -32,6 +35,7 @@ final class DurabilityChecks {
         var findings = new ArrayList<Finding>();
         var modes = new TreeMap<String, List<String>>();
         var strengths = new TreeMap<String, List<String>>();
+        var afterRestart = new TreeMap<String, List<String>>();
         for (ShardDurability shard : ShardDurability.all(snapshot)) {
             if (!shard.hasSlots() || shard.isUnknown()) {
                 continue;
@@ -46,6 +50,11 @@ final class DurabilityChecks {
                                     status.syncsToDisk() ? "disk" : "memory",
                                     _ -> new ArrayList<>())
                             .add(node.name());
+                    weakerAfterRestart(snapshot.infoOf(node))
+                            .ifPresent(directive ->
+                                    afterRestart
+                                            .computeIfAbsent(directive, _ -> new ArrayList<>())
+                                            .add(node.name()));
                 }
             }
             if (shard.isStopped()) {
@@ -75,7 +84,31 @@ final class DurabilityChecks {
                                     ? ""
                                     : "clusterctl durability lossless --strength disk (or memory)"));
         }
+        if (!afterRestart.isEmpty()) {
+            findings.add(
+                    new Finding(
+                            Check.DIRECTIVES_NOT_STORED,
+                            severity,
+                            "cluster",
+                            "a restart would give lossless nodes " + text(afterRestart),
+                            changing
+                                    ? ""
+                                    : "clusterctl durability lossless --strength "
+                                            + (strengths.containsKey("disk") ? "disk" : "memory")));
+        }
         return findings;
+    }
+
+    /// {@return the directive that a restart would weaken, with its value then}
+    private static Optional<String> weakerAfterRestart(Map<String, String> info) {
+        return weakened(info, AofDirective.APPEND_ONLY, "yes")
+                .or(() -> weakened(info, AofDirective.APPEND_FSYNC, "always"));
+    }
+
+    private static Optional<String> weakened(Map<String, String> info, String name, String strong) {
+        return AofDirective.of(info, name)
+                .filter(found -> found.now().equals(strong) && !found.afterRestart().equals(strong))
+                .map(found -> name + " " + found.afterRestart());
     }
 
     private static Finding stopped(ClusterSnapshot snapshot, ShardDurability shard) {

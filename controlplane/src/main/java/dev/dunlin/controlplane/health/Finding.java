@@ -42,6 +42,7 @@ public record Finding(
         SHARED_ZONE,
         TTLS_HELD,
         NO_AUTOMATIC_FAILOVER,
-        VOTERS_DIFFER
+        VOTERS_DIFFER,
+        DIRECTIVES_NOT_STORED
     }
 }

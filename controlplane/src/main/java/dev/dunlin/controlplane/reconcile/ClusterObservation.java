@@ -15,15 +15,17 @@ import java.util.Map;
 /// @param migrationInterrupted whether the last slot migration for the layout did not finish
 /// @param platform what the platform says about the nodes' processes
 /// @param durability that of each shard of the cluster
-public record ClusterObservation(
+/// @param directives where the nodes have `appendonly` and `appendfsync` from
+record ClusterObservation(
         Topology members,
         Map<HostPort, NodeObservation> nodes,
         boolean agreed,
         boolean migrationInterrupted,
         Platform.Facts platform,
-        List<ShardDurability> durability) {
+        List<ShardDurability> durability,
+        DirectiveRules.Facts directives) {
     /// Copies the map and the list.
-    public ClusterObservation {
+    ClusterObservation {
         nodes = Map.copyOf(nodes);
         durability = List.copyOf(durability);
     }

@@ -2,10 +2,12 @@
 package dev.dunlin.controlplane.reconcile;
 
 import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// What to do next: nothing, wait, or one change. A change may be interrupted at any point; the
 /// next observation of the cluster then leads to a new decision.
@@ -34,6 +36,22 @@ public sealed interface Decision {
         @Override
         public String text() {
             return "form a cluster of " + shards.size() + " shards";
+        }
+    }
+
+    /// Makes shards lossless that have no slots yet, and then gives them their slots.
+    ///
+    /// @param shards with those of their nodes that answer
+    record FinishShards(List<PlacementPlanner.Shard> shards, Durability wanted)
+            implements Decision {
+        /// Copies the list.
+        public FinishShards {
+            shards = List.copyOf(shards);
+        }
+
+        @Override
+        public String text() {
+            return "finish forming the cluster: " + shards.size() + " of its shards can get slots";
         }
     }
 
@@ -127,6 +145,32 @@ public sealed interface Decision {
         @Override
         public String text() {
             return "make every shard " + wanted.text();
+        }
+    }
+
+    /// Puts directives into the stored configuration.
+    record StoreDirectives(Map<String, String> values) implements Decision {
+        /// Copies the map.
+        public StoreDirectives {
+            values = Map.copyOf(values);
+        }
+
+        @Override
+        public String text() {
+            return "store the directives of lossless mode: " + new TreeMap<>(values);
+        }
+    }
+
+    /// Takes directives out of the stored configuration, so that the platform's values count again.
+    record RemoveDirectives(List<String> names) implements Decision {
+        /// Copies the list.
+        public RemoveDirectives {
+            names = List.copyOf(names);
+        }
+
+        @Override
+        public String text() {
+            return "remove the stored directives of lossless mode: " + String.join(", ", names);
         }
     }
 

@@ -25,6 +25,15 @@ final class DurabilityRules {
         return anyHasRecord() ? toWanted() : null;
     }
 
+    /// Decides for a cluster that needs no restart and lacks a node. The other shards do not wait for that node.
+    @Nullable Decision whileANodeIsAway() {
+        return observation.platform().outdated().isEmpty()
+                        && observation.nodes().values().stream()
+                                .anyMatch(NodeObservation.Unreachable.class::isInstance)
+                ? toWanted()
+                : null;
+    }
+
     /// Decides for any cluster. An async one is switched only after its restarts, which may bring the release and the directives that the mode needs.
     @Nullable Decision toWanted() {
         if (wanted == null

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.reconcile;
 
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.nodeclient.AofDirective;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot.Report;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
@@ -14,9 +15,12 @@ import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.topology.Topology;
 import dev.dunlin.controlplane.workflow.KnownNodes;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 
@@ -35,18 +39,21 @@ final class Observer {
         this.round = new Round(threads);
     }
 
-    ClusterObservation observe(Layout layout, Platform platform, boolean migrationInterrupted)
+    ClusterObservation observe(
+            Layout layout, Platform platform, boolean migrationInterrupted, Set<Long> ownVersions)
             throws IOException {
         Map<HostPort, NodeObservation> found = round.ask(layout.places(), this::occupant);
         Topology members = Topology.EMPTY;
         boolean agreed = false;
         List<ShardDurability> durability = List.of();
+        DirectiveRules.Facts directives = DirectiveRules.Facts.NONE;
         Map<NodeId, Boolean> inSync = new HashMap<>();
         try {
             ClusterSnapshot snapshot = known.snapshot();
             members = members(snapshot);
             agreed = snapshot.agreed();
             durability = ShardDurability.all(snapshot);
+            directives = new DirectiveRules.Facts(directives(snapshot), ownVersions);
             inSync = inSync(snapshot);
         } catch (NodeException _) {
             // No node answers, so every address is unreachable too, and carries the reason.
@@ -64,7 +71,36 @@ final class Observer {
             nodes.put(entry.getKey(), occupant);
         }
         return new ClusterObservation(
-                members, nodes, agreed, migrationInterrupted, platform.observe(layout), durability);
+                members,
+                nodes,
+                agreed,
+                migrationInterrupted,
+                platform.observe(layout),
+                durability,
+                directives);
+    }
+
+    /// {@return one of these places at which no node answers}
+    Optional<HostPort> silent(Collection<HostPort> places) {
+        return round.ask(places, this::occupant).entrySet().stream()
+                .filter(found -> found.getValue() instanceof NodeObservation.Unreachable)
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    private static Map<String, List<AofDirective>> directives(ClusterSnapshot snapshot) {
+        var directives = new HashMap<String, List<AofDirective>>();
+        List<ClusterNode> nodes = snapshot.topology().nodes();
+        for (String name : List.of(AofDirective.APPEND_ONLY, AofDirective.APPEND_FSYNC)) {
+            List<AofDirective> reported =
+                    nodes.stream()
+                            .flatMap(node -> AofDirective.of(snapshot.infoOf(node), name).stream())
+                            .toList();
+            if (!nodes.isEmpty() && reported.size() == nodes.size()) {
+                directives.put(name, reported);
+            }
+        }
+        return directives;
     }
 
     private NodeObservation withKeys(HostPort place, NodeObservation.UnknownNode unknown) {

@@ -1,27 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.reconcile;
 
+import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.topology.Durability;
+import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.workflow.Changes;
+import dev.dunlin.controlplane.workflow.ConfigurationChanges;
 import dev.dunlin.controlplane.workflow.Failure;
 import dev.dunlin.controlplane.workflow.KnownNodes;
 import dev.dunlin.controlplane.workflow.Pacer;
 import dev.dunlin.controlplane.workflow.Plan;
 import dev.dunlin.controlplane.workflow.Refused;
-import dev.dunlin.controlplane.workflow.Strength;
+import dev.dunlin.controlplane.workflow.Step;
 import dev.dunlin.controlplane.workflow.Workflow;
 import dev.dunlin.controlplane.workflow.WorkflowRunner;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -213,7 +221,29 @@ public final class Reconciler implements AutoCloseable {
             runner.cancel(running.id());
         } else if (!reason.startsWith(REASON)) {
             status = "waiting for workflow " + running.id() + ", which a user started";
+        } else if (running.plan().kind() == Plan.Kind.CREATE_CLUSTER
+                && running.state() == Workflow.State.RUNNING
+                && !running.plan().stepsOf(Step.SetDurability.class).isEmpty()) {
+            // No shard serves while the workflow waits for a node. The rules go on without it.
+            Optional<HostPort> silent = observer.silent(placesOfShards(running.plan()));
+            if (silent.isPresent()) {
+                report(
+                        false,
+                        "Cancelled",
+                        silent.get() + " stopped answering while the cluster formed");
+                runner.cancel(running.id());
+            }
         }
+    }
+
+    private static List<HostPort> placesOfShards(Plan creation) {
+        return Stream.concat(
+                        creation.stepsOf(Step.AssignSlots.class).stream()
+                                .map(Step.AssignSlots::node),
+                        creation.stepsOf(Step.AttachReplica.class).stream()
+                                .map(Step.AttachReplica::replica))
+                .map(Step.Member::address)
+                .toList();
     }
 
     private String reason() {
@@ -229,8 +259,19 @@ public final class Reconciler implements AutoCloseable {
                 .isPresent();
     }
 
+    /// {@return the versions of the stored configuration that reconcilers have made, as far as the journal goes back}
+    private Set<Long> ownVersions() {
+        return runner.list(Integer.MAX_VALUE).stream()
+                .filter(workflow -> workflow.reason().startsWith(REASON))
+                .flatMap(
+                        workflow -> workflow.plan().stepsOf(Step.StoreConfiguration.class).stream())
+                .map(Step.StoreConfiguration::version)
+                .collect(Collectors.toSet());
+    }
+
     private Decision decide() throws IOException {
-        ClusterObservation observation = observer.observe(layout, platform, migrationInterrupted());
+        ClusterObservation observation =
+                observer.observe(layout, platform, migrationInterrupted(), ownVersions());
         for (String warning : observation.platform().warnings()) {
             report(true, "Trouble", warning);
         }
@@ -276,7 +317,17 @@ public final class Reconciler implements AutoCloseable {
 
     private Plan plan(Decision decision) throws Refused {
         return switch (decision) {
-            case Decision.Form form -> changes.createShards(form.shards());
+            case Decision.Form form ->
+                    changes.createShards(
+                            form.shards(),
+                            Objects.requireNonNullElse(layout.durability(), Durability.ASYNC));
+            case Decision.FinishShards finish ->
+                    changes.finishShards(finish.shards(), finish.wanted());
+            case Decision.StoreDirectives store ->
+                    new ConfigurationChanges(changes).setSettings(store.values());
+            case Decision.RemoveDirectives remove ->
+                    new ConfigurationChanges(changes)
+                            .remove(ConfigItem.Kind.SETTING, remove.names());
             case Decision.JoinReplica join ->
                     changes.fillPlace(join.place(), Optional.of(join.primary()), join.gone());
             case Decision.JoinPrimary join ->
@@ -287,7 +338,7 @@ public final class Reconciler implements AutoCloseable {
             case Decision.Promote promote -> changes.failover(promote.replica().value(), false);
             case Decision.SetDurability(Durability wanted) ->
                     wanted.lossless()
-                            ? changes.lossless(wanted.copiesMin(), Strength.UNCHANGED)
+                            ? changes.losslessWhereComplete(wanted.copiesMin())
                             : changes.async();
             case Decision.Rebalance(Map<NodeId, Double> weights, String _) -> {
                 var byName = new HashMap<String, Double>();

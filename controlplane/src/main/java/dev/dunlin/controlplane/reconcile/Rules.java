@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Decides on the one change that brings a cluster nearer to its [Layout].
 ///
 /// The most urgent change comes first. The order is: add missing replicas, migrate slots, remove
-/// unwanted nodes, restart outdated nodes, switch lossless mode on. Data is never given up while a place that may hold it
+/// unwanted nodes, restart outdated nodes, switch lossless mode on, store its directives. Data is never given up while a place that may hold it
 /// does not answer.
 final class Rules {
     private final Layout layout;
@@ -51,13 +51,15 @@ final class Rules {
     }
 
     static Decision decide(Layout layout, ClusterObservation observation) {
+        var creation = new CreationRules(layout, observation);
         if (observation.members().nodes().isEmpty()) {
-            return form(layout, observation);
+            return creation.form();
         }
         var rules = new Rules(layout, observation);
         var steps =
                 List.<Step>of(
                         rules::restartOfSilent,
+                        creation::finish,
                         rules::newcomers,
                         rules::attachments,
                         rules::departed,
@@ -65,8 +67,10 @@ final class Rules {
                         rules::slots,
                         rules::surplusNodes,
                         rules::surplusShard,
+                        rules.durability::whileANodeIsAway,
                         rules::restarts,
-                        rules.durability::toWanted);
+                        rules.durability::toWanted,
+                        () -> DirectiveRules.decide(layout.durability(), observation.directives()));
         for (Step step : steps) {
             Decision decision = step.decide();
             if (decision != null) {
@@ -94,40 +98,6 @@ final class Rules {
     private interface Step {
         /// {@return null when this rule has nothing to do}
         @Nullable Decision decide();
-    }
-
-    private static Decision form(Layout layout, ClusterObservation observation) {
-        HostPort silent = null;
-        int answering = 0;
-        for (HostPort place : layout.places()) {
-            switch (observation.nodes().get(place)) {
-                case UnknownNode unknown when unknown.isBlank() -> answering++;
-                case UnknownNode unknown when unknown.keys() > 0 -> {
-                    return new Decision.Wait(foreign(place, unknown));
-                }
-                case UnknownNode _ -> {
-                    return new Decision.Reset(place);
-                }
-                case null, default -> silent = silent == null ? place : silent;
-            }
-        }
-        if (silent != null) {
-            return new Decision.Wait(
-                    answering
-                            + " of "
-                            + layout.places().size()
-                            + " nodes answer; waiting for "
-                            + silent);
-        }
-        return new Decision.Form(layout.shards());
-    }
-
-    private static String foreign(HostPort place, UnknownNode unknown) {
-        return place
-                + " holds "
-                + unknown.keys()
-                + " keys and is not a member of this cluster: save the keys that you need, then run"
-                + " FLUSHALL and CLUSTER RESET there";
     }
 
     /// Restarts a node that does not answer, whatever the state of the others. It serves no
@@ -164,9 +134,9 @@ final class Rules {
         boolean served = leader != null && !leader.slots().isEmpty();
         if (!unknown.isBlank()) {
             // A replica's copy is not needed when another node serves the shard.
-            return unknown.keys() == 0 || (unknown.replica() && served)
+            return unknown.replica() && served
                     ? new Decision.Reset(place)
-                    : new Decision.Wait(foreign(place, unknown));
+                    : CreationRules.blanking(place, unknown);
         }
         List<NodeId> gone =
                 predecessors(place).stream()

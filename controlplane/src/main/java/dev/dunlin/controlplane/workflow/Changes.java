@@ -96,14 +96,15 @@ public final class Changes {
     }
 
     public Plan createCluster(List<HostPort> addresses, int replicas) throws Refused {
-        return createCluster(addresses, replicas, false);
+        return createCluster(addresses, replicas, false, Durability.ASYNC);
     }
 
     /// Same, and `acceptNoFailover` allows one shard with two nodes.
-    public Plan createCluster(List<HostPort> addresses, int replicas, boolean acceptNoFailover)
+    public Plan createCluster(
+            List<HostPort> addresses, int replicas, boolean acceptNoFailover, Durability durability)
             throws Refused {
         List<NodeProbe> nodes = probe(addresses);
-        Plan plan = CreateCluster.plan(nodes, replicas);
+        Plan plan = CreateCluster.plan(nodes, replicas, durability);
         if (plan.shards().size() == 1) {
             OneShardPlans.requireVoters(client, nodes, acceptNoFailover);
         }
@@ -221,9 +222,21 @@ public final class Changes {
     }
 
     /// Plans a cluster of blank nodes whose shards are given, the primary of each first.
-    public Plan createShards(List<List<HostPort>> shards) throws Refused {
+    public Plan createShards(List<List<HostPort>> shards, Durability durability) throws Refused {
         var probes = probe(shards.stream().flatMap(List::stream).toList());
-        return plans.keep(CreateCluster.plan(probes, PlacementPlanner.given(shards)));
+        return plans.keep(CreateCluster.plan(probes, PlacementPlanner.given(shards), durability));
+    }
+
+    /// Plans to give these shards their first slots, after the creation of a lossless cluster was interrupted.
+    public Plan finishShards(List<PlacementPlanner.Shard> shards, Durability durability)
+            throws Refused {
+        var snapshot = settled();
+        var places = new ArrayList<HostPort>();
+        for (PlacementPlanner.Shard shard : shards) {
+            places.add(shard.primary());
+            places.addAll(shard.replicas());
+        }
+        return plans.keep(CreateCluster.finish(snapshot, probe(places), shards, durability));
     }
 
     /// Plans to let a blank node join where `gone` members were, as a replica of `primary` or,
@@ -356,9 +369,18 @@ public final class Changes {
                     "clusterctl durability --help");
         }
         var snapshot = settled();
-        Plan plan = SwitchDurability.toLossless(snapshot, copiesMin, strength);
-        new ConfigurationChanges(this).requireNoConflict(snapshot, plan);
-        return plans.keep(plan);
+        return withDirectives(SwitchDurability.toLossless(snapshot, copiesMin, strength), snapshot);
+    }
+
+    /// Plans to make those shards lossless whose nodes all answer, with the directives that the nodes have.
+    public Plan losslessWhereComplete(int copiesMin) throws Refused {
+        var snapshot = settled();
+        return withDirectives(SwitchDurability.whereComplete(snapshot, copiesMin), snapshot);
+    }
+
+    private Plan withDirectives(Plan plan, ClusterSnapshot snapshot) throws Refused {
+        return plans.keep(
+                new LosslessDirectives(new ConfigurationChanges(this), snapshot).stored(plan));
     }
 
     /// Plans to make every shard async.

@@ -40,8 +40,6 @@ public final class ConfigurationChanges {
 
     private static final ConfigItem APPEND_ONLY =
             new ConfigItem(ConfigItem.Kind.SETTING, "appendonly");
-    private static final ConfigItem APPEND_FSYNC =
-            new ConfigItem(ConfigItem.Kind.SETTING, "appendfsync");
     private static final Pattern LIBRARY_NAME = Pattern.compile("#![^\\n]*?[ \\t]name=(\\S+)");
 
     /// A change that was started.
@@ -410,23 +408,6 @@ public final class ConfigurationChanges {
                     Refused.Code.PRECONDITION,
                     "the history cannot be written: " + e,
                     "df -h (is the disk full?)");
-        }
-    }
-
-    /// Throws [Refused] if a restart would replace what a plan for lossless mode sets by a stored value.
-    void requireNoConflict(ClusterSnapshot snapshot, Plan plan) throws Refused {
-        List<Step.EnableAof> steps = plan.stepsOf(Step.EnableAof.class);
-        if (steps.isEmpty()) {
-            return;
-        }
-        StoredConfiguration stored = newest(snapshot);
-        String appendfsync = steps.getFirst().appendfsync();
-        if (!stored.value(APPEND_ONLY).orElse("yes").equalsIgnoreCase("yes")
-                || !stored.value(APPEND_FSYNC).orElse(appendfsync).equalsIgnoreCase(appendfsync)) {
-            throw new Refused(
-                    Refused.Code.PRECONDITION,
-                    "the stored configuration has other values for appendonly or appendfsync, and nodes would use these after a restart",
-                    "clusterctl config set appendonly=yes appendfsync=" + appendfsync);
         }
     }
 }

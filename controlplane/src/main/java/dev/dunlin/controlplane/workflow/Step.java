@@ -49,7 +49,7 @@ public sealed interface Step {
     /// @param busPort port of its cluster bus
     record Member(NodeId id, HostPort address, int busPort) {}
 
-    /// Gives slots that nobody owns to a node that stands alone.
+    /// Gives slots that nobody owns to a node that stands alone, or to the primary of a new lossless shard.
     record AssignSlots(Member node, SlotSet slots) implements Step {
         @Override
         public String text() {

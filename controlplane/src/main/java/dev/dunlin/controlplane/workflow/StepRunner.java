@@ -66,7 +66,15 @@ final class StepRunner {
                     if (missing.isEmpty()) {
                         return null;
                     }
-                    context.client().addSlots(step.node().address(), missing);
+                    try {
+                        context.client().addSlots(step.node().address(), missing);
+                    } catch (NodeException e) {
+                        // A lossless primary changes its record for one thing at a time.
+                        if (!e.text().endsWith("try again")) {
+                            throw e;
+                        }
+                        return e.text();
+                    }
                     return "slots are being assigned";
                 });
     }

@@ -15,12 +15,33 @@ final class SwitchDurability {
     /// A lossless shard stores its record on this many nodes.
     static final int KEEPERS = 3;
 
+    private static final String WEAKENS = "this weakens durability: ";
+
     private SwitchDurability() {}
 
     /// `copiesMin` is 0 to keep the present value, which is 1 in an async cluster.
     static Plan toLossless(ClusterSnapshot snapshot, int copiesMin, Strength asked) throws Refused {
+        return toLossless(snapshot, ShardDurability.all(snapshot), copiesMin, asked);
+    }
+
+    /// Leaves out the async shards with a node that does not answer, unless no other shard needs a change. The nodes keep their strength.
+    static Plan whereComplete(ClusterSnapshot snapshot, int copiesMin) throws Refused {
+        List<ShardDurability> complete =
+                ShardDurability.all(snapshot).stream()
+                        .filter(shard ->
+                                shard.isLossless()
+                                        || shard.nodes().stream()
+                                                .allMatch(node ->
+                                                        snapshot.answerOf(node).isPresent()))
+                        .toList();
+        Plan plan = toLossless(snapshot, complete, copiesMin, Strength.UNCHANGED);
+        return plan.steps().isEmpty() ? toLossless(snapshot, copiesMin, Strength.UNCHANGED) : plan;
+    }
+
+    private static Plan toLossless(
+            ClusterSnapshot snapshot, List<ShardDurability> shards, int copiesMin, Strength asked)
+            throws Refused {
         Topology topology = snapshot.topology();
-        List<ShardDurability> shards = ShardDurability.all(snapshot);
         int present =
                 shards.stream()
                         .filter(ShardDurability::isLossless)
@@ -43,9 +64,21 @@ final class SwitchDurability {
         }
         var steps = new ArrayList<>(persistence(snapshot, shards, strength));
         var warnings = new ArrayList<String>();
-        if (!steps.isEmpty()) {
+        if (strength == Strength.MEMORY
+                && topology.nodes().stream()
+                        .anyMatch(node -> DurabilityStatus.of(snapshot, node).syncsToDisk())) {
             warnings.add(
-                    "the nodes keep appendonly and appendfsync only until they restart: store both with clusterctl config set, or put them into each node's redis.conf (a local cluster of clusterctl keeps them by itself)");
+                    WEAKENS
+                            + "the strength goes from disk to memory, so acknowledged writes can be lost if all members of a shard crash together");
+        }
+        if (wanted.copiesMin() < present) {
+            warnings.add(
+                    WEAKENS
+                            + "min-copies goes from "
+                            + present
+                            + " to "
+                            + wanted.copiesMin()
+                            + ", so a write can be acknowledged with fewer copies");
         }
         var later = new ArrayList<Step>();
         for (ShardDurability shard : changing) {
@@ -95,7 +128,8 @@ final class SwitchDurability {
                 steps,
                 steps.isEmpty()
                         ? List.of()
-                        : List.of("a failover can lose acknowledged writes from then on"));
+                        : List.of(
+                                WEAKENS + "a failover can lose acknowledged writes from then on"));
     }
 
     private static Plan plan(Topology topology, List<Step> steps, List<String> warnings) {
@@ -198,7 +232,7 @@ final class SwitchDurability {
         }
     }
 
-    private static Refused impossible(String cause, String next) {
+    static Refused impossible(String cause, String next) {
         return new Refused(
                 Refused.Code.PRECONDITION, "lossless mode is not possible: " + cause, next);
     }

@@ -3,12 +3,15 @@ package dev.dunlin.controlplane.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.workflow.FakeCluster;
 import dev.dunlin.controlplane.workflow.FakeNodeClient;
+import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.Harness;
 import dev.dunlin.controlplane.workflow.Plan;
+import dev.dunlin.controlplane.workflow.Strength;
 import dev.dunlin.controlplane.workflow.Workflow;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +23,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A lossless cluster that is kept in its wanted state. The port shows which node it is: 7000 + 10 * shard + pod.
 class LosslessReconcilerTest {
@@ -29,7 +34,13 @@ class LosslessReconcilerTest {
 
     @TempDir private Path temp;
 
-    private final FakeCluster cluster = new FakeCluster();
+    private FakeCluster cluster = new FakeCluster();
+    private int replicas = 1;
+
+    /// The `appendfsync` that nodes are started with.
+    private String appendfsync = "always";
+
+    private int installations;
     private final Set<HostPort> outdated = new TreeSet<>();
 
     @Test
@@ -45,6 +56,127 @@ class LosslessReconcilerTest {
         assertThat(keep(4, Durability.ASYNC)).isEqualTo(CONVERGED);
         assertThat(cluster.nodes.values()).noneMatch(node -> node.record().lossless);
         assertThat(cluster.verify()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2", "3, 1"})
+    void givenANewLosslessCluster_whenItFormsAndGrows_thenNoWriteIsAsync(int shards, int replicas)
+            throws Exception {
+        this.replicas = replicas;
+
+        assertThat(keep(shards, new Durability(true, 2))).isEqualTo(CONVERGED);
+        assertThat(keep(4, new Durability(true, 2))).isEqualTo(CONVERGED);
+
+        assertLosslessFromTheStart();
+    }
+
+    @Test
+    void givenAControlPlaneThatDiesDuringTheCreation_whenStartedAgain_thenNoWriteIsAsync()
+            throws Exception {
+        for (int call = 1; cluster.nodes.isEmpty() || !isStored(); call += Repetition.of(101, 3)) {
+            if (!cluster.nodes.isEmpty()) {
+                // Every other control plane has lost its journal too.
+                installations += call % 2;
+                assertThat(keep(3, LOSSLESS)).as("call %d", call).isEqualTo(CONVERGED);
+                assertLosslessFromTheStart();
+            }
+            install();
+            try {
+                keep(3, LOSSLESS, new FakeNodeClient(cluster, 1, Fault.CRASH_AFTER, call));
+            } catch (FakeNodeClient.Crash _) {
+                // The next round starts it again.
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7000, true", "7001, false", "7021, true"})
+    void givenAPodThatDiesDuringTheCreation_whenKept_thenTheOthersGoOnAndNoWriteIsAsync(
+            int port, boolean losesVolume) throws Exception {
+        int[] rounds = {0};
+        for (int at = 1; rounds[0] >= at - 1; at++) {
+            install();
+            rounds[0] = 0;
+            int dies = at;
+            cluster.beforeGossip =
+                    () -> {
+                        if (cluster.view(node(7020)).size() > 1
+                                && node(7020).slots.isEmpty()
+                                && ++rounds[0] == dies) {
+                            node(port).up = false;
+                        }
+                    };
+            keep(3, LOSSLESS);
+            cluster.beforeGossip = () -> {};
+            for (int primary : List.of(7000, 7010, 7020)) {
+                assertThat(primary == port || !node(primary).slots.isEmpty())
+                        .as("%d has slots, round %d", primary, at)
+                        .isTrue();
+            }
+
+            if (losesVolume && node(port).slots.isEmpty()) {
+                cluster.loseVolume(node(port));
+            }
+            node(port).up = true;
+            assertThat(keep(3, LOSSLESS)).as("round %d", at).isEqualTo(CONVERGED);
+            assertLosslessFromTheStart();
+        }
+    }
+
+    @Test
+    void givenNodesOfAnEarlierRelease_whenKept_thenTheyAreSwitchedAfterTheyHaveFormed()
+            throws Exception {
+        places(3).forEach(place -> cluster.at(place).needsSlotsFirst = true);
+
+        assertThat(keep(3, LOSSLESS)).isEqualTo(CONVERGED);
+
+        assertThat(cluster.nodes.values()).allMatch(node -> node.record().lossless);
+    }
+
+    @Test
+    void givenAnAsyncClusterWithoutOnePod_whenLosslessIsWanted_thenOnlyItsShardWaits()
+            throws Exception {
+        keep(3, null);
+        node(7021).up = false;
+
+        assertThat(keep(3, LOSSLESS)).contains("7021 does not answer");
+        assertThat(node(7000).record().lossless && node(7010).record().lossless).isTrue();
+
+        node(7021).up = true;
+        assertThat(keep(3, LOSSLESS)).isEqualTo(CONVERGED);
+        assertThat(node(7020).record().lossless && isStored()).isTrue();
+        assertThat(cluster.verify()).isEmpty();
+    }
+
+    @Test
+    void givenDirectivesThatTheReconcilerStored_whenTheNodesOwnChange_thenTheyFollowTheWantedMode()
+            throws Exception {
+        keep(3, LOSSLESS);
+
+        restartWith("everysec", null);
+        assertThat(node(7011).appendfsync).as("no mode is named").isEqualTo("always");
+
+        keep(3, LOSSLESS);
+        assertThat(node(7011).stored("appendfsync")).contains("everysec");
+
+        restartWith("no", Durability.ASYNC);
+        assertThat(node(7011).stored("appendonly")).isEmpty();
+        assertThat(node(7011).appendfsync).isEqualTo("no");
+    }
+
+    @Test
+    void givenAStrengthThatAnOperatorStored_whenTheNodesOwnDiffers_thenItStays() throws Exception {
+        appendfsync = "everysec";
+        keep(3, LOSSLESS);
+        try (var harness = new Harness(journal(), cluster, client())) {
+            Plan plan = harness.changes.lossless(0, Strength.DISK);
+            harness.await(harness.changes.start(plan, "", "", 0));
+        }
+
+        assertThat(keep(3, LOSSLESS)).isEqualTo(CONVERGED);
+        assertThat(keep(3, Durability.ASYNC)).isEqualTo(CONVERGED);
+
+        assertThat(node(7011).stored("appendfsync")).contains("always");
     }
 
     @Test
@@ -73,7 +205,7 @@ class LosslessReconcilerTest {
                 .endsWith("clusterctl accept-loss 127.0.0.1:7010 --in-place-of " + lost.id);
         assertThat(node(7010).slots.isEmpty()).isTrue();
 
-        try (var harness = new Harness(temp, cluster, client())) {
+        try (var harness = new Harness(journal(), cluster, client())) {
             Plan plan = harness.changes.acceptLoss(lost.address, lost.id.value());
             harness.await(harness.changes.start(plan, "", "", 0));
         }
@@ -81,31 +213,83 @@ class LosslessReconcilerTest {
         assertThat(node(7010).slots.isEmpty()).isFalse();
     }
 
+    private void install() {
+        cluster = new FakeCluster();
+        installations++;
+    }
+
+    private Path journal() {
+        return temp.resolve("journal-" + installations);
+    }
+
+    private void restartWith(String policy, @Nullable Durability durability) throws Exception {
+        appendfsync = policy;
+        outdated.addAll(places(3));
+        assertThat(keep(3, durability)).isEqualTo(CONVERGED);
+    }
+
+    private boolean isStored() {
+        return cluster.nodes.values().stream()
+                .allMatch(node ->
+                        node.stored("appendonly").equals(Optional.of("yes"))
+                                && node.stored("appendfsync").equals(Optional.of(appendfsync)));
+    }
+
+    private void assertLosslessFromTheStart() {
+        assertThat(cluster.asyncWrites).isZero();
+        assertThat(cluster.nodes.values())
+                .allMatch(
+                        node -> node.record().lossless && node.record().members.contains(node.id));
+        assertThat(isStored()).isTrue();
+        assertThat(cluster.verify()).isEmpty();
+    }
+
     private FakeCluster.Node node(int port) {
         return cluster.at(new HostPort("127.0.0.1", port));
     }
 
     private FakeNodeClient client() {
-        return new FakeNodeClient(cluster, 1, FakeNodeClient.Fault.NONE, 0);
+        return new FakeNodeClient(cluster, 1, Fault.NONE, 0);
+    }
+
+    /// Starts the nodes that are missing. {@return all their addresses}
+    private List<HostPort> places(int shards) {
+        var places = new ArrayList<HostPort>();
+        for (int shard = 0; shard < shards; shard++) {
+            for (int pod = 0; pod <= replicas; pod++) {
+                var place = new HostPort("127.0.0.1", 7000 + 10 * shard + pod);
+                if (!cluster.nodes.containsKey(place)) {
+                    cluster.addNode(place.port());
+                }
+                if (!cluster.at(place).ownAppendonly) {
+                    start(cluster.at(place));
+                }
+                places.add(place);
+            }
+        }
+        cluster.runDunlin();
+        return places;
+    }
+
+    private void start(FakeCluster.Node node) {
+        node.ownAppendonly = true;
+        node.ownAppendfsync = appendfsync;
+        node.loadAofDirectives();
+    }
+
+    private String keep(int shards, @Nullable Durability durability) throws Exception {
+        return keep(shards, durability, client());
     }
 
     /// {@return the reconciler's status once it no longer changes anything}
-    private String keep(int shards, @Nullable Durability durability) throws Exception {
-        var places = new ArrayList<HostPort>();
-        for (int i = 0; i < 2 * shards; i++) {
-            var place = new HostPort("127.0.0.1", 7000 + 10 * (i / 2) + i % 2);
-            if (!cluster.nodes.containsKey(place)) {
-                cluster.addNode(place.port());
-            }
-            cluster.at(place).appendonly = true;
-            places.add(place);
-        }
-        cluster.runDunlin();
-        var client = client();
-        try (var harness = new Harness(temp, cluster, client)) {
+    private String keep(int shards, @Nullable Durability durability, FakeNodeClient client)
+            throws Exception {
+        List<HostPort> places = places(shards);
+        try (var harness = new Harness(journal(), cluster, client)) {
+            harness.runner.resume();
             var reconciler =
                     new Reconciler(
-                            Layout.of(places, shards, 1).with(durability),
+                            Layout.of(places, shards, replicas).with(durability),
                             client,
                             harness.known,
                             harness.changes,
@@ -114,11 +298,14 @@ class LosslessReconcilerTest {
                             harness.pacer,
                             Harness.SameThread::new);
             for (int turn = 0; turn < TURNS_MAX && !reconciler.status().equals(CONVERGED); turn++) {
-                reconciler.turn();
                 for (Workflow.Status running : harness.runner.running()) {
                     harness.await(harness.runner.find(running.id()).orElseThrow());
                 }
+                if (harness.crashed.getCount() == 0) {
+                    break;
+                }
                 harness.pacer.pause(Duration.ZERO, harness.crashed);
+                reconciler.turn();
             }
             return reconciler.status();
         }
@@ -133,6 +320,7 @@ class LosslessReconcilerTest {
         @Override
         public void restart(HostPort place) {
             outdated.remove(place);
+            start(cluster.at(place));
         }
 
         @Override

@@ -48,8 +48,11 @@ public final class FakeCluster {
 
     private int writes;
 
+    /// How many writes were acknowledged by a shard that was not lossless.
+    public int asyncWrites;
+
     /// What happens outside the control plane while a workflow waits.
-    Runnable beforeGossip = () -> {};
+    public Runnable beforeGossip = () -> {};
 
     /// The commands that each slot gets between two polls of CLUSTER SLOT-LOAD.
     final long[] commandsOfSlot = new long[Slot.COUNT];
@@ -136,6 +139,14 @@ public final class FakeCluster {
         public boolean appendonly;
         public String appendfsync = "everysec";
 
+        /// The values of these two directives in its own files.
+        public boolean ownAppendonly;
+
+        public String ownAppendfsync = "everysec";
+
+        /// Whether it is a release that refuses ADDSLOTS in a lossless shard.
+        public boolean needsSlotsFirst;
+
         /// Its users, function libraries and other settings.
         final Map<ConfigItem, String> configuration = new TreeMap<>();
 
@@ -154,6 +165,22 @@ public final class FakeCluster {
         Node(NodeId id, HostPort address) {
             this.id = id;
             this.address = address;
+        }
+
+        /// Sets `appendonly` and `appendfsync` as a start does.
+        public void loadAofDirectives() {
+            appendonly = stored("appendonly").map("yes"::equals).orElse(ownAppendonly);
+            appendfsync = stored("appendfsync").orElse(ownAppendfsync);
+        }
+
+        public Optional<String> stored(String setting) {
+            return entry(setting).map(StoredConfiguration.Entry::value);
+        }
+
+        Optional<StoredConfiguration.Entry> entry(String setting) {
+            return Optional.ofNullable(stored)
+                    .map(all ->
+                            all.entries().get(new ConfigItem(ConfigItem.Kind.SETTING, setting)));
         }
 
         public FakeRecords.Shard record() {
@@ -350,6 +377,7 @@ public final class FakeCluster {
             }
             at = asked;
         }
+        asyncWrites += at.record().lossless ? 0 : 1;
         String value = "v" + ++writes;
         at.data.slot(slot).put(key, value);
         acknowledged.put(key, value);

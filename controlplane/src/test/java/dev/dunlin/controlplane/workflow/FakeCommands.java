@@ -62,6 +62,11 @@ final class FakeCommands {
         next.removedSince(stored).forEach(node.configuration::remove);
         node.configuration.putAll(next.setSince(stored));
         node.stored = next;
+        if (Stream.concat(
+                        next.setSince(stored).keySet().stream(), next.removedSince(stored).stream())
+                .anyMatch(item -> item.name().startsWith("append"))) {
+            node.loadAofDirectives();
+        }
         return OK;
     }
 

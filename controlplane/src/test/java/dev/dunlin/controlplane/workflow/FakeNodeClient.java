@@ -187,6 +187,11 @@ public final class FakeNodeClient implements NodeClient {
                     if (node.slots.intersects(slots)) {
                         throw error(node, "ERR Slot is already busy");
                     }
+                    FakeRecords.refuseIf(
+                            node.record().lossless
+                                    && (node.needsSlotsFirst || !node.slots.isEmpty()),
+                            node,
+                            "In lossless mode, slots change their owner only by CLUSTER MIGRATESLOTS");
                     node.slots = node.slots.union(slots);
                     return true;
                 });

@@ -85,6 +85,10 @@ public final class FakeRecords {
         if (!node.knowsLossless) {
             return;
         }
+        if (!node.needsSlotsFirst) {
+            report(node, info, "appendonly", yesNo(node.appendonly), yesNo(node.ownAppendonly));
+            report(node, info, "appendfsync", node.appendfsync, node.ownAppendfsync);
+        }
         info.put(
                 "durability_mode",
                 shard.lossless ? "lossless" : shard.wanted == null ? "async" : "switching");
@@ -99,6 +103,19 @@ public final class FakeRecords {
             info.put("durability_migrations", shard.undecidedRounds > 0 ? "1" : "0");
             info.put("durability_losses_accepted", Integer.toString(shard.losses));
         }
+    }
+
+    private static void report(
+            FakeCluster.Node node, Map<String, String> info, String name, String now, String own) {
+        String stored =
+                node.entry(name)
+                        .map(entry -> ",stored=" + entry.value() + ",version=" + entry.version())
+                        .orElse("");
+        info.put("directive_" + name, "now=" + now + ",own=" + own + stored);
+    }
+
+    private static String yesNo(boolean value) {
+        return value ? "yes" : "no";
     }
 
     private static String state(FakeCluster.Node node, Shard shard) {

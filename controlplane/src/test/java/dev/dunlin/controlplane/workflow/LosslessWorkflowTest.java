@@ -13,6 +13,7 @@ import dev.dunlin.controlplane.topology.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,6 +99,7 @@ class LosslessWorkflowTest {
                             .allMatch(node ->
                                     node.appendonly
                                             && node.appendfsync.equals("always")
+                                            && node.stored("appendonly").isPresent()
                                             && node.record().lossless
                                             && node.record().copiesMin == 2
                                             && node.record().members.contains(node.id));
@@ -136,6 +138,71 @@ class LosslessWorkflowTest {
     }
 
     @Test
+    void givenOtherStoredValues_whenSwitched_thenRestartedAndNewNodesHaveThoseOfTheMode()
+            throws Exception {
+        run(changes -> new ConfigurationChanges(changes).setSettings(Map.of("appendfsync", "no")));
+
+        run(changes -> changes.lossless(0, Strength.DEFAULT));
+        cluster.addNode(7007);
+        cluster.runDunlin();
+        run(changes -> changes.addNode(at(7007), true, "127.0.0.1:7001", false));
+        cluster.nodes.values().forEach(FakeCluster.Node::loadAofDirectives);
+
+        assertThat(cluster.nodes.values())
+                .allMatch(node -> node.appendonly && node.appendfsync.equals("always"));
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void givenDirectivesThatARestartWouldLose_whenChecked_thenTheRemedyStoresThem()
+            throws Exception {
+        makeLossless();
+        node(7001).ownAppendonly = false;
+        node(7005).ownAppendfsync = "everysec";
+
+        assertThat(findings())
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.evidence())
+                            .contains("appendonly no at 127.0.0.1:7001")
+                            .contains("appendfsync everysec at 127.0.0.1:7005");
+                    assertThat(finding.remedy()).endsWith("lossless --strength disk");
+                });
+
+        run(changes -> changes.lossless(0, Strength.DISK));
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void givenANodeThatCannotStore_whenSwitched_thenItWarnsUnlessAStoredValueWouldWin()
+            throws Exception {
+        node(7006).stored = null;
+        assertThat(run(changes -> changes.lossless(0, Strength.DEFAULT)).warnings())
+                .anyMatch(warning -> warning.contains("cannot be stored: 127.0.0.1:7006"));
+        assertThat(node(7006).record().lossless).isTrue();
+
+        cluster.runDunlin();
+        run(changes -> changes.lossless(0, Strength.MEMORY));
+        node(7006).stored = null;
+        assertRefused(changes -> changes.lossless(0, Strength.DISK), "cannot store");
+    }
+
+    @Test
+    void givenALosslessCluster_whenAPlanPromisesLess_thenItWarns() throws Exception {
+        assertThat(run(changes -> changes.lossless(2, Strength.DEFAULT)).warnings())
+                .noneMatch(warning -> warning.contains("weakens durability"));
+
+        for (Planning weaker :
+                List.<Planning>of(
+                        changes -> changes.lossless(1, Strength.DEFAULT),
+                        changes -> changes.lossless(0, Strength.MEMORY),
+                        Changes::async)) {
+            assertThat(run(weaker).warnings())
+                    .anyMatch(warning -> warning.contains("weakens durability"));
+        }
+    }
+
+    @Test
     void givenMinCopies_whenAPlanWouldLeaveFewerNodes_thenItIsRefused() throws Exception {
         run(changes -> changes.lossless(2, Strength.DEFAULT));
         cluster.addNode(7007).knowsLossless = true;
@@ -148,7 +215,7 @@ class LosslessWorkflowTest {
     @Test
     void givenALosslessCluster_whenNodesJoinAndLeave_thenTheyHaveItsDurabilityMeanwhile()
             throws Exception {
-        makeLossless();
+        run(changes -> changes.lossless(0, Strength.DEFAULT));
         cluster.addNode(7007);
         cluster.addNode(7008);
         assertRefused(changes -> changes.addNode(at(7007), false, "", false), "is a redis-server");
@@ -258,8 +325,9 @@ class LosslessWorkflowTest {
 
     private void makeLossless() {
         for (FakeCluster.Node node : cluster.nodes.values()) {
-            node.appendonly = true;
-            node.appendfsync = "always";
+            node.ownAppendonly = true;
+            node.ownAppendfsync = "always";
+            node.loadAofDirectives();
             node.record().wanted = new Durability(true, 1);
         }
         cluster.gossip();

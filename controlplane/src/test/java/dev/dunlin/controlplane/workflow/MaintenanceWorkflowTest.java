@@ -350,9 +350,6 @@ class MaintenanceWorkflowTest {
             assertThatThrownBy(() -> configuration.setUser("app", List.of("on", ">hunter2")))
                     .hasMessageContaining("SHA-256")
                     .hasMessageNotContaining("hunter2");
-            run(harness, configuration.setSettings(Map.of("appendfsync", "no")));
-            assertThatThrownBy(() -> harness.changes.lossless(0, Strength.DEFAULT))
-                    .hasMessageContaining("stored configuration has other values");
             cluster.at(at(7006)).stored = null;
             assertThatThrownBy(configuration::sync)
                     .hasMessageContaining("127.0.0.1:7006 is a redis-server or an older Dunlin");

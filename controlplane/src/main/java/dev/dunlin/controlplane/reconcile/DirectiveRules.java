@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.reconcile;
+
+import dev.dunlin.controlplane.nodeclient.AofDirective;
+import dev.dunlin.controlplane.topology.Durability;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps `appendonly` and `appendfsync` in the stored configuration while lossless mode is wanted.
+///
+/// A stored value wins over the platform's. So a value that the reconciler has stored follows the one that the nodes are started with,
+/// and is removed when async mode is wanted. A value that an operator has stored stays.
+final class DirectiveRules {
+    /// What the rules see.
+    ///
+    /// @param nodes each directive as every member reports it; without the directives that a member does not report
+    /// @param ownVersions the versions of the stored configuration that the reconciler has made
+    record Facts(Map<String, List<AofDirective>> nodes, Set<Long> ownVersions) {
+        static final Facts NONE = new Facts(Map.of(), Set.of());
+    }
+
+    private DirectiveRules() {}
+
+    /// Decides for a cluster that has the wanted durability, and whose nodes run with their newest settings.
+    static @Nullable Decision decide(@Nullable Durability wanted, Facts facts) {
+        if (wanted == null) {
+            return null;
+        }
+        var set = new TreeMap<String, String>();
+        var removed = new ArrayList<String>();
+        for (var directive : new TreeMap<>(facts.nodes()).entrySet()) {
+            String name = directive.getKey();
+            List<AofDirective> nodes = directive.getValue();
+            AofDirective first = nodes.getFirst();
+            if (nodes.stream().anyMatch(node -> node.version() != first.version())) {
+                continue;
+            }
+            boolean isOurs =
+                    first.stored() != null && facts.ownVersions().contains(first.version());
+            if (!wanted.lossless()) {
+                if (isOurs) {
+                    removed.add(name);
+                }
+            } else if (first.stored() == null) {
+                // Otherwise somebody has changed it on the running nodes, and `check` reports that.
+                if (nodes.stream().allMatch(first::equals) && first.now().equals(first.own())) {
+                    set.put(name, first.own());
+                }
+            } else if (isOurs
+                    && name.equals(AofDirective.APPEND_FSYNC)
+                    && !first.own().equals(first.stored())
+                    && nodes.stream().allMatch(node -> node.own().equals(first.own()))) {
+                set.put(name, first.own());
+            }
+        }
+        if (!set.isEmpty()) {
+            return new Decision.StoreDirectives(set);
+        }
+        return removed.isEmpty() ? null : new Decision.RemoveDirectives(removed);
+    }
+}
