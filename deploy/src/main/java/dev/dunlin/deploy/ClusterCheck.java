@@ -9,13 +9,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 /// Uses a cluster as a client does, for `helm test`: `ClusterCheck HOST:PORT SECONDS`, then the options of [Login].
 ///
 /// All slots must be served, every node must answer, and a key must be written, read and deleted on
-/// each primary. A cluster that is still forming gets `SECONDS` to become ready. The exit code is 0
+/// each primary. All nodes must have the same durability, and in lossless mode all must be in sync.
+/// A cluster that is still forming gets `SECONDS` to become ready. The exit code is 0
 /// when all of this works, 1 when it does not, with the reason printed, and 2 for a wrong command line.
 public final class ClusterCheck {
     private static final int SLOTS = 16384;
@@ -68,6 +71,7 @@ public final class ClusterCheck {
             Set<String> missing = new HashSet<>(List.of(primaries));
             int shards = missing.size();
             Map<String, RespConnection> connections = new HashMap<>();
+            Map<String, String> modes = new TreeMap<>();
             try {
                 for (int i = 0; i < KEYS_MAX && !missing.isEmpty(); i++) {
                     String key = "dunlin-check:" + i;
@@ -76,6 +80,7 @@ public final class ClusterCheck {
                         var connection = new RespConnection(primary, login);
                         connections.put(primary, connection);
                         writeAndRead(connection, key);
+                        modes.put(durability(connection, primary), primary);
                     }
                 }
             } finally {
@@ -86,11 +91,32 @@ public final class ClusterCheck {
             for (String replica : replicas) {
                 try (var connection = new RespConnection(replica, login)) {
                     connection.expect("PONG", "PING");
+                    modes.put(durability(connection, replica), replica);
                 }
             }
-            return "ok: %d slots on %d primaries with %d replicas; a key was written, read and deleted on each primary"
-                    .formatted(SLOTS, shards, replicas.size());
+            if (modes.size() > 1) {
+                throw new IOException(
+                        "the nodes differ in durability: "
+                                + modes.entrySet().stream()
+                                        .map(mode -> mode.getValue() + " is " + mode.getKey())
+                                        .collect(Collectors.joining(", ")));
+            }
+            return "ok: %d slots on %d primaries with %d replicas; a key was written, read and deleted on each primary; durability: %s"
+                    .formatted(SLOTS, shards, replicas.size(), String.join("", modes.keySet()));
         }
+    }
+
+    /// {@return the mode of the node's shard}
+    private static String durability(RespConnection connection, String address) throws IOException {
+        Map<String, String> info = connection.info("cluster");
+        String mode = info.getOrDefault("durability_mode", "async");
+        if (mode.equals("switching")) {
+            throw new IOException(address + " is still changing its durability");
+        }
+        if (mode.equals("lossless") && !"1".equals(info.get("durability_in_sync"))) {
+            throw new IOException(address + " is not in the in-sync set of its lossless shard");
+        }
+        return mode;
     }
 
     private static void writeAndRead(RespConnection connection, String key) throws IOException {

@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// A connection to one node: a command, then its reply.
@@ -57,6 +59,22 @@ final class RespConnection implements AutoCloseable {
             return number;
         }
         throw failure(answer, command);
+    }
+
+    /// {@return the fields of one section of INFO}
+    Map<String, String> info(String section) throws IOException {
+        Object answer = ask("INFO", section);
+        if (!answer.toString().startsWith("#")) {
+            throw failure(answer, "INFO", section);
+        }
+        var fields = new HashMap<String, String>();
+        for (String line : answer.toString().lines().toList()) {
+            int colon = line.indexOf(':');
+            if (colon > 0) {
+                fields.put(line.substring(0, colon), line.substring(colon + 1));
+            }
+        }
+        return fields;
     }
 
     List<?> list(String... command) throws IOException {

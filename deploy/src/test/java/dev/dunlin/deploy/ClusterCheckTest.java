@@ -27,6 +27,8 @@ class ClusterCheckTest {
     private static final Map<String, String> WELL =
             Map.of(
                     "CLUSTER SLOTS", slots(16383),
+                    "PING", "+PONG\r\n",
+                    "INFO cluster", info("async", 0),
                     "CLUSTER KEYSLOT dunlin-check:0", ":7\r\n",
                     "SET dunlin-check:0 value EX 60", "+OK\r\n",
                     "GET dunlin-check:0", "$5\r\nvalue\r\n",
@@ -35,6 +37,34 @@ class ClusterCheckTest {
     @Test
     void givenAWholeCluster_whenChecked_thenItSaysWhatWorks() throws IOException {
         assertThat(check(WELL)).startsWith("ok: 16384 slots on 1 primaries with 0 replicas");
+    }
+
+    @Test
+    void givenLosslessMode_whenChecked_thenItPassesOnlyOnceTheNodeIsInSync() throws IOException {
+        assertThatThrownBy(() -> check(with("INFO cluster", info("switching", 1))))
+                .hasMessageEndingWith("is still changing its durability");
+        assertThatThrownBy(() -> check(with("INFO cluster", info("lossless", 0))))
+                .hasMessageContaining("is not in the in-sync set");
+        assertThat(check(with("INFO cluster", info("lossless", 1))))
+                .endsWith("durability: lossless");
+    }
+
+    @Test
+    void givenNodesOfBothModes_whenChecked_thenOneOfEachIsNamed() throws IOException {
+        try (var replica = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            Thread.ofVirtual().start(() -> acceptAll(replica, WELL));
+            var replies = with("INFO cluster", info("lossless", 1));
+            replies.put(
+                    "CLUSTER SLOTS",
+                    slots(16383).replace("*3", "*4")
+                            + "*2\r\n$9\r\n127.0.0.1\r\n:"
+                            + replica.getLocalPort()
+                            + "\r\n");
+
+            assertThatThrownBy(() -> check(replies))
+                    .hasMessageContaining(replica.getLocalPort() + " is async")
+                    .hasMessageEndingWith(" is lossless");
+        }
     }
 
     @Test
@@ -84,6 +114,16 @@ class ClusterCheckTest {
         var replies = new HashMap<>(WELL);
         replies.put(command, reply);
         return replies;
+    }
+
+    private static String info(String mode, int inSync) {
+        String text =
+                "# Cluster\r\ndurability_mode:"
+                        + mode
+                        + "\r\ndurability_in_sync:"
+                        + inSync
+                        + "\r\n";
+        return "$" + text.length() + "\r\n" + text + "\r\n";
     }
 
     /// One range, which belongs to the node itself: PORT is filled in.
