@@ -7,7 +7,6 @@ import dev.dunlin.chaos.cluster.HarnessException;
 import dev.dunlin.chaos.cluster.Target;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -107,13 +106,6 @@ public final class Clusters implements AutoCloseable {
 
     /// The final check compares replicas by DEBUG DIGEST.
     private static ClusterSettings withDebugCommand(ClusterSettings settings) {
-        Map<String, String> directives = new LinkedHashMap<>(settings.directives());
-        directives.putIfAbsent("enable-debug-command", "yes");
-        return new ClusterSettings(
-                settings.primaries(),
-                settings.replicas(),
-                settings.nodeTimeoutMs(),
-                directives,
-                settings.options());
+        return settings.withDefaults(Map.of("enable-debug-command", "yes"));
     }
 }

@@ -51,7 +51,7 @@ public final class JudgedClient implements KeyClient {
         this(
                 cluster,
                 recorder,
-                new RawRespClient(node.address(), cluster.target().clientAddress(group), timeout),
+                cluster.client(node.address(), group, timeout),
                 node);
     }
 

@@ -20,17 +20,18 @@ record PrimaryPortRoute(RawRespClient socket, ChaosNode server) {
     static Optional<PrimaryPortRoute> open(
             Cluster cluster, ChaosNode entry, String group, Duration timeout) {
         InetSocketAddress address = entry.address();
-        var socket =
-                new RawRespClient(
+        RawRespClient socket =
+                cluster.client(
                         new InetSocketAddress(
                                 address.getAddress(),
                                 ClusterSettings.primaryPortOf(address.getPort())),
-                        cluster.target().clientAddress(group),
+                        group,
                         timeout);
+        String portDirective = cluster.settings().options().tls() ? "tls-port" : "port";
         String served =
                 socket.invoke("CONFIG", "GET", "bind")
                                         instanceof Outcome.Ok(Reply.Array(List<Reply> bind))
-                                && socket.invoke("CONFIG", "GET", "port")
+                                && socket.invoke("CONFIG", "GET", portDirective)
                                         instanceof Outcome.Ok(Reply.Array(List<Reply> port))
                         ? bind.getLast().asText() + ":" + port.getLast().asText()
                         : "";

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /// One socket to one node. Nothing is retried, redirected or pooled behind the caller's back, because a silent
@@ -20,12 +21,27 @@ public final class RawRespClient implements AutoCloseable {
     private final InetSocketAddress node;
     private final @Nullable InetAddress localAddress;
     private final long timeoutNs;
+    private final @Nullable Login login;
+
+    /// The TCP connection. Closing it, and not the TLS layer above it, never waits for the node.
+    private @Nullable Socket connection;
+
     private @Nullable Socket socket;
     private @Nullable RespReader reader;
 
     /// A client of `node`. It is bound to `localAddress` if one is given, so that a partition can cut off this client alone.
     public RawRespClient(
             InetSocketAddress node, @Nullable InetAddress localAddress, Duration timeout) {
+        this(node, localAddress, timeout, null);
+    }
+
+    /// A client that opens each connection with a TLS handshake and AUTH, unless `login` is null.
+    public RawRespClient(
+            InetSocketAddress node,
+            @Nullable InetAddress localAddress,
+            Duration timeout,
+            @Nullable Login login) {
+        this.login = login;
         this.node = node;
         this.localAddress = localAddress;
         this.timeoutNs = timeout.toNanos();
@@ -91,7 +107,8 @@ public final class RawRespClient implements AutoCloseable {
 
     @Override
     public void close() {
-        Socket open = socket;
+        Socket open = connection;
+        connection = null;
         socket = null;
         reader = null;
         if (open != null) {
@@ -107,20 +124,32 @@ public final class RawRespClient implements AutoCloseable {
         if (socket != null) {
             return socket;
         }
+        int timeoutMs = (int) Math.max(1, timeoutNs / 1_000_000);
         var fresh = new Socket();
-        try {
-            fresh.setTcpNoDelay(true);
-            if (localAddress != null) {
-                fresh.bind(new InetSocketAddress(localAddress, 0));
-            }
-            fresh.connect(node, (int) Math.max(1, timeoutNs / 1_000_000));
-            reader = new RespReader(fresh);
-        } catch (IOException e) {
-            fresh.close();
-            throw e;
+        connection = fresh;
+        fresh.setTcpNoDelay(true);
+        if (localAddress != null) {
+            fresh.bind(new InetSocketAddress(localAddress, 0));
         }
-        socket = fresh;
-        return fresh;
+        fresh.connect(node, timeoutMs);
+        fresh.setSoTimeout(timeoutMs);
+        Socket open = login == null ? fresh : logIn(fresh, login);
+        reader = new RespReader(open);
+        socket = open;
+        return open;
+    }
+
+    private Socket logIn(Socket plain, Login as) throws IOException {
+        var tls =
+                (SSLSocket)
+                        as.tls().createSocket(plain, node.getHostString(), node.getPort(), true);
+        tls.startHandshake();
+        tls.getOutputStream().write(encode("AUTH", as.user(), as.password()));
+        if (new RespReader(tls).read(System.nanoTime() + timeoutNs)
+                instanceof Reply.Failure(String text)) {
+            throw new IOException("AUTH was refused: " + text);
+        }
+        return tls;
     }
 
     static byte[] encode(String... command) {

@@ -101,6 +101,19 @@ public final class ChaosNode {
         process.kill();
     }
 
+    /// Stops the server with SIGTERM, as a service manager does. It is killed if it has not ended within `limit`.
+    ///
+    /// @return whether it ended by itself
+    public synchronized boolean stop(Duration limit) {
+        expectedToRun = false;
+        if (isRunning()) {
+            process.signal("TERM");
+        }
+        boolean ended = Cluster.await(limit, () -> !isRunning());
+        kill();
+        return ended;
+    }
+
     /// Pauses the server.
     public synchronized void pause() {
         if (!isRunning()) {

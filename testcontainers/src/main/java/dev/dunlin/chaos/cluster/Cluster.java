@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.cluster;
 
+import dev.dunlin.chaos.client.RawRespClient;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,7 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// A running cluster. `n1`..`nP` start as the primaries of shards 0..P-1, the other nodes as their replicas, round-robin. A
 /// node stays in its shard. The harness counts the same member as a shard's leader, whatever failovers happen, until [#renew].
@@ -25,6 +30,7 @@ public final class Cluster implements AutoCloseable {
     private final Target target;
     private final ServerUnderTest server;
     private final ClusterSettings settings;
+    private final @Nullable ClusterSecurity security;
     private final List<ChaosNode> nodes = new CopyOnWriteArrayList<>();
 
     /// The shard of every node, also of removed ones.
@@ -38,7 +44,11 @@ public final class Cluster implements AutoCloseable {
     private Cluster(Target target, ServerUnderTest server, ClusterSettings settings) {
         this.target = target;
         this.server = server;
-        this.settings = settings;
+        this.security =
+                settings.options().tls()
+                        ? new ClusterSecurity(target.scratchDir().resolve("security"))
+                        : null;
+        this.settings = security == null ? settings : settings.withDefaults(security.directives());
     }
 
     /// Starts and forms a cluster in `target`, which still belongs to the caller.
@@ -178,7 +188,35 @@ public final class Cluster implements AutoCloseable {
 
     /// {@return a probe that waits this long for each reply}
     public NodeProbe probe(ChaosNode node, Duration timeout) {
-        return new NodeProbe(node, target.clientAddress(NodeProbe.GROUP), timeout);
+        return new NodeProbe(
+                node,
+                new RawRespClient(
+                        node.address(),
+                        target.clientAddress(NodeProbe.GROUP),
+                        timeout,
+                        security == null ? null : security.admin()));
+    }
+
+    /// {@return a client of a workload, owned by the caller} It binds to the address of `group`, and logs in if the cluster demands that.
+    public RawRespClient client(InetSocketAddress address, String group, Duration timeout) {
+        return new RawRespClient(
+                address,
+                target.clientAddress(group),
+                timeout,
+                security == null ? null : security.client());
+    }
+
+    /// {@return the options with which clusterctl and the control plane log in at the nodes}
+    public List<String> toolOptions() {
+        return security == null ? List.of() : security.toolOptions();
+    }
+
+    /// {@return the results of a blocking job for each current member, which all run at once}
+    public <R> Map<ChaosNode, R> onEachNode(Function<ChaosNode, R> job) {
+        Map<ChaosNode, R> results = new LinkedHashMap<>();
+        Parallel.map(nodes(), node -> Map.entry(node, job.apply(node)))
+                .forEach(result -> results.put(result.getKey(), result.getValue()));
+        return results;
     }
 
     /// Waits until a restarted node answers.

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /// Forms a cluster out of new nodes, and checks whether a cluster has settled.
 ///
@@ -32,13 +33,16 @@ final class ClusterFormation {
         }
         requireConverged(cluster, limit, false);
         if (cluster.settings().isLossless()) {
-            cluster.nodes().forEach(node -> switchToLossless(cluster, node));
-            requireConverged(cluster, limit, true);
+            // A shard would refuse writes if min-copies rose before its replicas are members.
+            for (int copies : new TreeSet<>(List.of(1, cluster.settings().options().minCopies()))) {
+                cluster.nodes().forEach(node -> switchToLossless(cluster, node, copies));
+                requireConverged(cluster, limit, true);
+            }
         }
     }
 
     /// A switch may be refused for a moment, or given up, so the command is repeated. A replica follows its primary.
-    private static void switchToLossless(Cluster cluster, ChaosNode node) {
+    private static void switchToLossless(Cluster cluster, ChaosNode node, int copies) {
         try (NodeProbe probe = cluster.probe(node, COMMAND)) {
             List<Outcome> replies = new ArrayList<>();
             boolean switched =
@@ -46,13 +50,13 @@ final class ClusterFormation {
                             SWITCHING,
                             Duration.ofMillis(100),
                             () -> {
-                                if (probe.durability().isLossless()
+                                if (probe.durability().hasMinCopies(copies)
                                         || probe.myself()
                                                 .filter(line -> !line.isPrimary())
                                                 .isPresent()) {
                                     return true;
                                 }
-                                replies.add(probe.invoke("CLUSTER", "DURABILITY", "LOSSLESS"));
+                                replies.add(probe.invoke("CLUSTER", "DURABILITY", "LOSSLESS", "MIN-COPIES", Integer.toString(copies)));
                                 return false;
                             });
             if (!switched) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.cluster;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -26,12 +27,16 @@ public record ClusterSettings(
     /// @param fakeClock whether the wall clock of a node can be changed
     /// @param launcher a program that starts the server, such as `env` or `prlimit`, with its arguments
     /// @param durability the mode of all shards
+    /// @param minCopies how many nodes of a lossless shard must be in sync for a write
+    /// @param tls whether all connections use TLS and log in as ACL users
     public record Options(
             boolean clustered,
             long diskBytes,
             boolean fakeClock,
             List<String> launcher,
-            Durability durability) {}
+            Durability durability,
+            int minCopies,
+            boolean tls) {}
 
     /// Checks the bounds: it takes three primaries, or one shard with three nodes, to agree on a failure.
     public ClusterSettings {
@@ -61,13 +66,13 @@ public record ClusterSettings(
                 replicas,
                 nodeTimeoutMs,
                 directives,
-                new Options(true, 0, false, List.of(), Durability.ASYNC));
+                new Options(true, 0, false, List.of(), Durability.ASYNC, 1, false));
     }
 
     /// {@return the settings of one node without cluster mode}
     public static ClusterSettings standalone(Map<String, String> directives) {
         return new ClusterSettings(
-                1, 0, 1000, directives, new Options(false, 0, false, List.of(), Durability.ASYNC));
+                1, 0, 1000, directives, new Options(false, 0, false, List.of(), Durability.ASYNC, 1, false));
     }
 
     /// {@return a copy in which each node has a private disk of this size}
@@ -78,7 +83,7 @@ public record ClusterSettings(
                         bytes,
                         options.fakeClock(),
                         options.launcher(),
-                        options.durability()));
+                        options.durability(), options.minCopies(), options.tls()));
     }
 
     /// {@return a copy in which each node has a wall clock of its own}
@@ -89,7 +94,7 @@ public record ClusterSettings(
                         options.diskBytes(),
                         true,
                         options.launcher(),
-                        options.durability()));
+                        options.durability(), options.minCopies(), options.tls()));
     }
 
     /// {@return a copy in which this program starts each server}
@@ -100,7 +105,7 @@ public record ClusterSettings(
                         options.diskBytes(),
                         options.fakeClock(),
                         List.copyOf(launcher),
-                        options.durability()));
+                        options.durability(), options.minCopies(), options.tls()));
     }
 
     /// {@return a copy with this mode}
@@ -110,8 +115,34 @@ public record ClusterSettings(
                         options.clustered(),
                         options.diskBytes(),
                         options.fakeClock(),
-                        options.launcher(),
-                        mode));
+                        options.launcher(), mode, options.minCopies(), options.tls()));
+    }
+
+    /// {@return a copy with this `min-copies` for lossless mode}
+    public ClusterSettings withMinCopies(int copies) {
+        return with(new Options(options.clustered(), options.diskBytes(), options.fakeClock(), options.launcher(), options.durability(), copies, options.tls()));
+    }
+
+    /// {@return a copy with or without TLS and ACL users}
+    public ClusterSettings withTls(boolean tls) {
+        return with(new Options(options.clustered(), options.diskBytes(), options.fakeClock(), options.launcher(), options.durability(), options.minCopies(), tls));
+    }
+
+    /// {@return a copy that also has these directives, unless it sets them already}
+    public ClusterSettings withDefaults(Map<String, String> defaults) {
+        Map<String, String> all = new LinkedHashMap<>(directives);
+        defaults.forEach(all::putIfAbsent);
+        return new ClusterSettings(primaries, replicas, nodeTimeoutMs, all, options);
+    }
+
+    /// {@return whether a node keeps its data through a clean stop}
+    public boolean hasAppendOnlyFile() {
+        return "yes".equalsIgnoreCase(directives.get("appendonly"));
+    }
+
+    /// {@return whether a node keeps every write that it has acknowledged through a crash}
+    public boolean syncsAlways() {
+        return hasAppendOnlyFile() && "always".equalsIgnoreCase(directives.get("appendfsync"));
     }
 
     /// {@return whether the shards are in lossless mode}

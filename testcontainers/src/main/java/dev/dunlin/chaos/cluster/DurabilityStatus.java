@@ -27,6 +27,21 @@ public record DurabilityStatus(Map<String, String> fields) {
         return field("mode").equals("lossless");
     }
 
+    /// {@return whether the shard is lossless, and refuses writes with fewer than this many members}
+    public boolean hasMinCopies(int copies) {
+        return isLossless() && field("min_copies").equals(Integer.toString(copies));
+    }
+
+    /// {@return the mode in words, in lossless mode with `min-copies`}
+    public String mode() {
+        return isLossless() ? modeOf(field("min_copies")) : field("mode");
+    }
+
+    /// {@return what [#mode] is for a lossless shard with this `min-copies`}
+    public static String modeOf(String minCopies) {
+        return "lossless with min-copies " + minCopies;
+    }
+
     /// {@return whether the node, with its present data, is a member of the in-sync set}
     public boolean isInSync() {
         return isLossless() && field("in_sync").equals("1");

@@ -24,8 +24,12 @@ public final class NodeProbe implements AutoCloseable {
     private final RawRespClient client;
 
     NodeProbe(ChaosNode node, @Nullable InetAddress localAddress, Duration timeout) {
+        this(node, new RawRespClient(node.address(), localAddress, timeout));
+    }
+
+    NodeProbe(ChaosNode node, RawRespClient client) {
         this.node = node;
-        this.client = new RawRespClient(node.address(), localAddress, timeout);
+        this.client = client;
     }
 
     /// {@return the node}
@@ -43,6 +47,12 @@ public final class NodeProbe implements AutoCloseable {
     /// {@return the raw outcome of a command}
     public Outcome invoke(String... command) {
         return client.invoke(command);
+    }
+
+    /// {@return the outcomes of commands that are sent in one write}
+    public List<Outcome> invokeAll(List<List<String>> commands) {
+        Optional<Outcome> unsent = client.sendAll(commands);
+        return commands.stream().map(_ -> unsent.orElseGet(client::receive)).toList();
     }
 
     /// {@return the cluster as this node sees it; empty when it does not answer}

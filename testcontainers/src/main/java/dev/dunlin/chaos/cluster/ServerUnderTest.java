@@ -61,6 +61,12 @@ public record ServerUnderTest(ServerKind kind, String label, Path executable) {
         };
     }
 
+    /// {@return whether it has what only Dunlin has, such as one shard; a launcher with Dunlin's name counts}
+    public boolean isDunlin() {
+        return kind == ServerKind.DUNLIN
+                || (kind == ServerKind.OTHER && executable.endsWith("dunlin-node"));
+    }
+
     /// {@return whether the executable exists}
     public boolean executes() {
         return Files.isExecutable(executable) && Files.isRegularFile(executable);
@@ -73,7 +79,11 @@ public record ServerUnderTest(ServerKind kind, String label, Path executable) {
         if (!settings.options().clustered()) {
             return standalone(host, port, dir, settings.directives());
         }
-        List<String> command = begin(host, port, dir);
+        boolean tls = settings.options().tls();
+        List<String> command = begin(host, tls ? 0 : port, dir);
+        if (tls) {
+            directive(command, "tls-port", Integer.toString(port));
+        }
         directive(command, "save", "");
         directive(command, "appendonly", "no");
         directive(command, "cluster-enabled", "yes");
@@ -88,7 +98,7 @@ public record ServerUnderTest(ServerKind kind, String label, Path executable) {
         if (settings.isOneShard()) {
             directive(command, "cluster-voters", "all");
             directive(
-                    command, "primary-port", Integer.toString(ClusterSettings.primaryPortOf(port)));
+                    command, tls ? "tls-primary-port" : "primary-port", Integer.toString(ClusterSettings.primaryPortOf(port)));
         }
         settings.directives().forEach((name, value) -> directive(command, name, value));
         return command;
