@@ -15,6 +15,7 @@ import dev.dunlin.chaos.run.AllTargets;
 import dev.dunlin.chaos.run.Claim;
 import dev.dunlin.chaos.run.Clusters;
 import dev.dunlin.chaos.run.Experiment;
+import dev.dunlin.chaos.run.FinalRestart;
 import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.RunPlan;
 import dev.dunlin.chaos.run.RunResult;
@@ -81,6 +82,8 @@ final class MixRounds {
         notRun(
                 "one shard has no other to migrate slots to",
                 type -> settings.isOneShard() && type.needsTwoShards());
+        FinalRestart.obstacle(settings, AllTargets.capabilities(target))
+                .ifPresent(reason -> report.notRun("the final restart: " + reason));
         boolean eachNameRuns =
                 mix.faultNames().stream()
                         .allMatch(name ->

@@ -74,12 +74,11 @@ final class FinalState {
                 lasting(
                         "C14",
                         "in the end no slot is open, and no node has keys of another's slot",
-                        this::strayKeys),
-                noDivergence());
+                        this::strayKeys));
     }
 
     /// A full sync repairs a replica that has diverged, so only its log shows that it happened. No fault corrupts the replication stream.
-    private Claim noDivergence() {
+    Claim noDivergence() {
         List<String> lines =
                 run.cluster().target().nodes().stream()
                         .flatMap(node ->

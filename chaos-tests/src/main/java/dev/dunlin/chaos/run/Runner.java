@@ -61,10 +61,6 @@ public final class Runner {
 
     private static RunResult perform(RunPlan plan, Cluster cluster, long startNs)
             throws IOException {
-        Map<String, String> directives = plan.settings().directives();
-        boolean syncsAlways =
-                "yes".equals(directives.get("appendonly"))
-                        && "always".equals(directives.get("appendfsync"));
         var header =
                 new HistoryHeader(
                         plan.seed(),
@@ -73,7 +69,7 @@ public final class Runner {
                         plan.target(),
                         plan.settings().nodeTimeoutMs(),
                         System.currentTimeMillis(),
-                        syncsAlways,
+                        plan.settings().syncsAlways(),
                         plan.settings().options().durability().isStrict());
         var stalls = new StallMeter();
         List<Claim> finalClaims = new ArrayList<>();
@@ -110,11 +106,16 @@ public final class Runner {
             plan.experiment().workloads().forEach(workload -> workload.readBack(run));
             var state = new FinalState(run);
             state.readJournals();
-            if (plan.settings().options().clustered() && unsettled.isEmpty()) {
+            boolean settled = plan.settings().options().clustered() && unsettled.isEmpty();
+            if (settled) {
                 finalClaims.addAll(state.judge());
             }
             observers.stopAll();
             history = recorder.history();
+            if (settled) {
+                finalClaims.addAll(plan.experiment().schedule().finish(run));
+                finalClaims.add(state.noDivergence());
+            }
         }
         var judge = new HistoryJudge(history, plan.server().kind());
         judge.askPorcupine(plan.dir());

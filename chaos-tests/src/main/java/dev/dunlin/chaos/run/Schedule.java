@@ -8,6 +8,11 @@ public interface Schedule {
     /// Injects faults through [RunContext#nemesis], and returns when traffic is to end. The runner heals the faults that are still active.
     void play(RunContext run);
 
+    /// Takes the last steps on a cluster that has settled, when the history is complete. {@return the claims about them}
+    default List<Claim> finish(RunContext run) {
+        return List.of();
+    }
+
     /// {@return the claims that only hold for these faults}
     default List<Claim> judge(Evidence evidence) {
         return List.of();

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos.scenario;
 
+import dev.dunlin.chaos.checker.Expectations;
+import dev.dunlin.chaos.checker.Item;
+import dev.dunlin.chaos.cluster.ClusterSettings;
+import dev.dunlin.chaos.cluster.DurabilityStatus;
 import dev.dunlin.chaos.nemesis.FaultPlayer;
 import dev.dunlin.chaos.nemesis.ScheduledFault;
 import dev.dunlin.chaos.run.Claim;
 import dev.dunlin.chaos.run.Evidence;
+import dev.dunlin.chaos.run.FinalRestart;
 import dev.dunlin.chaos.run.RunContext;
 import dev.dunlin.chaos.run.Schedule;
 import java.time.Duration;
@@ -15,6 +20,7 @@ public final class MixedFaults implements Schedule {
     private final List<ScheduledFault> faults;
     private final Duration length;
     private final List<String> tags;
+    private final Expectations expected = new Expectations();
     private List<String> unhealed = List.of();
 
     /// @param tags of the slots that have traffic; only those are migrated
@@ -26,6 +32,13 @@ public final class MixedFaults implements Schedule {
 
     @Override
     public void play(RunContext run) {
+        FinalRestart.addSamples(run, tags);
+        ClusterSettings settings = run.cluster().settings();
+        if (settings.isLossless()) {
+            expected.set(
+                    Item.DURABILITY,
+                    DurabilityStatus.modeOf(Integer.toString(settings.options().minCopies())));
+        }
         unhealed =
                 FaultPlayer.play(
                         run.cluster(),
@@ -33,6 +46,12 @@ public final class MixedFaults implements Schedule {
                         faults,
                         tags.stream().map(RunContext::slotOf).toList(),
                         length);
+    }
+
+    /// A fault that was not healed may have left a shard without a copy, which a restart would then be blamed for.
+    @Override
+    public List<Claim> finish(RunContext run) {
+        return unhealed.isEmpty() ? new FinalRestart(run, expected).judge() : List.of();
     }
 
     @Override
