@@ -26,19 +26,23 @@ public final class JudgedClient implements KeyClient {
     private final RawRespClient socket;
     private final String node;
     private final boolean waits;
+    private final boolean readsAlone;
     private int process;
 
     /// A request in flight, or one that is already decided because it could not be sent.
-    public record Pending(Request request, Event invoke, Optional<Outcome> unsent) {}
+    ///
+    /// @param entryFollows whether the journal entry is sent only after the reply
+    public record Pending(
+            Request request, Event invoke, Optional<Outcome> unsent, boolean entryFollows) {}
 
     /// A client that talks to the node called `node` through `socket`, which it owns.
     public JudgedClient(Recorder recorder, RawRespClient socket, String node) {
-        this(recorder, socket, node, false);
+        this(recorder, socket, node, Durability.ASYNC);
     }
 
-    /// @param waits whether WAIT follows each journal entry
-    private JudgedClient(Recorder recorder, RawRespClient socket, String node, boolean waits) {
-        this.waits = waits;
+    JudgedClient(Recorder recorder, RawRespClient socket, String node, Durability mode) {
+        this.waits = mode == Durability.ASYNC_WAIT;
+        this.readsAlone = mode == Durability.LOSSLESS;
         this.recorder = recorder;
         this.socket = socket;
         this.node = node;
@@ -57,11 +61,7 @@ public final class JudgedClient implements KeyClient {
 
     /// A client whose `socket` leads to `node`, directly or through a relay.
     JudgedClient(Cluster cluster, Recorder recorder, RawRespClient socket, ChaosNode node) {
-        this(
-                recorder,
-                socket,
-                node.name(),
-                cluster.settings().options().durability() == Durability.ASYNC_WAIT);
+        this(recorder, socket, node.name(), cluster.settings().options().durability());
     }
 
     /// {@return the journal of the slot that a key is in}
@@ -79,9 +79,12 @@ public final class JudgedClient implements KeyClient {
         return socket.tryConnect();
     }
 
+    /// In lossless mode, the journal entry of a read is sent after its reply. A node holds all replies of a pipeline back for a write in it,
+    /// which would hide a read that does not wait for the commit.
     @Override
     public Answer send(Request request) {
-        Answer answer = await(begin(process, request));
+        boolean entryFollows = readsAlone && request.journaled() && !request.isWrite();
+        Answer answer = await(begin(process, request, entryFollows));
         if (!answer.isOk() || !answer.refusal().isEmpty()) {
             process = recorder.newProcess();
         }
@@ -90,7 +93,7 @@ public final class JudgedClient implements KeyClient {
 
     /// Sends a request and does not wait for the reply. Each one gets a process number of its own.
     public Pending begin(Request request) {
-        return begin(recorder.newProcess(), request);
+        return begin(recorder.newProcess(), request, false);
     }
 
     /// Reads the replies of `pending`; requests must be awaited in the order of sending.
@@ -98,8 +101,7 @@ public final class JudgedClient implements KeyClient {
         Request request = pending.request;
         List<Outcome> replies = new ArrayList<>();
         request.commands().forEach(_ -> replies.add(pending.unsent.orElseGet(socket::receive)));
-        Outcome last =
-                request.journaled() ? pending.unsent.orElseGet(socket::receive) : replies.getLast();
+        Outcome last = request.journaled() ? awaitEntry(pending, replies) : replies.getLast();
         Outcome outcome = replies.isEmpty() ? last : combined(request, replies);
         if (waits && request.journaled()) {
             Outcome waited = pending.unsent.orElseGet(socket::receive);
@@ -137,7 +139,21 @@ public final class JudgedClient implements KeyClient {
         socket.close();
     }
 
-    private Pending begin(int sender, Request request) {
+    /// An entry must use the connection of its operation, which may be closed after an unknown outcome.
+    private Outcome awaitEntry(Pending pending, List<Outcome> replies) {
+        if (pending.unsent.isPresent() || !pending.entryFollows) {
+            return pending.unsent.orElseGet(socket::receive);
+        }
+        return replies.getLast() instanceof Outcome.Info unknown
+                ? unknown
+                : socket.sendAll(List.of(entryOf(pending.invoke))).orElseGet(socket::receive);
+    }
+
+    private List<String> entryOf(Event invoke) {
+        return Request.command("RPUSH", journalOf(invoke.key(), recorder), invoke.index());
+    }
+
+    private Pending begin(int sender, Request request, boolean entryFollows) {
         Event invoke =
                 recorder.invoke(
                         sender,
@@ -147,14 +163,13 @@ public final class JudgedClient implements KeyClient {
                         request.argument(),
                         node);
         List<List<String>> commands = new ArrayList<>(request.commands());
-        if (request.journaled()) {
-            commands.add(
-                    Request.command("RPUSH", journalOf(request.key(), recorder), invoke.index()));
+        if (request.journaled() && !entryFollows) {
+            commands.add(entryOf(invoke));
             if (waits) {
                 commands.add(WAIT);
             }
         }
-        return new Pending(request, invoke, socket.sendAll(commands));
+        return new Pending(request, invoke, socket.sendAll(commands), entryFollows);
     }
 
     /// {@return the outcome; a success that WAIT has not confirmed becomes unknown}
