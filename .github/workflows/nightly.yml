@@ -37,7 +37,7 @@ jobs:
         nemesis:
           - partition,network
           - kill,restart,pause
-          - disk,clock
+          - disk,file,clock
           - operations,partition,kill
           - all
     steps:

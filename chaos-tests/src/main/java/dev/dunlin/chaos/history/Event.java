@@ -63,6 +63,10 @@ public record Event(
     /// A node has ended although the harness did not kill it.
     public static final String EXIT = "exit";
 
+    /// A fault has taken a member of an in-sync set away while writes waited for their commit. The key is the shard's primary, and the value
+    /// is the size of those writes in bytes.
+    public static final String MEMBER_LOST = "member-lost";
+
     /// Traffic has ended and all faults are healed. Later operations are the final reads.
     public static final String FINAL_READS = "final-reads";
 

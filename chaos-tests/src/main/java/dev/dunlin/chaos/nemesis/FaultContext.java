@@ -21,11 +21,12 @@ public final class FaultContext {
     private static final double PRIMARY_PROBABILITY = 0.7;
 
     final Admin admin;
+    final Nemesis nemesis;
     final Cluster cluster;
     final SplittableRandom random;
 
-    /// The shard of the victim: one of those that the cluster was formed with.
-    final int shard;
+    /// The shard of the victim: one of those that the cluster was formed with. Only [#useAnyFreeShard] lets it change.
+    int shard;
 
     private final Reservations reservations;
     private final ScheduledFault scheduled;
@@ -33,14 +34,17 @@ public final class FaultContext {
     private final Deadline end;
     private final List<String> reserved = new ArrayList<>();
     private long holdMs;
+    private boolean anyFreeShard;
 
     FaultContext(
             Admin admin,
+            Nemesis nemesis,
             Reservations reservations,
             ScheduledFault scheduled,
             List<Integer> busySlots,
             Deadline end) {
         this.admin = admin;
+        this.nemesis = nemesis;
         this.cluster = admin.cluster;
         this.random = new SplittableRandom(scheduled.seed());
         this.shard = random.nextInt(cluster.settings().primaries());
@@ -102,14 +106,43 @@ public final class FaultContext {
     ///
     /// It reserves the shard, needs a second copy of the data, and is healed only when the replicas are in sync again.
     Fault destructive(Supplier<ChaosNode> victim, Function<ChaosNode, Fault> fault) {
-        reserve(Reservations.shard(shard));
-        cluster.members(shard).forEach(this::requireRunning);
+        reserveShard();
         ChaosNode node = victim.get();
         Fault prepared = fault.apply(node);
         require(
                 Deadline.in(WAIT_MS).retry(() -> admin.hasSecondCopy(node)),
                 "no other node is in sync with " + node.name());
         return prepared.afterHeal(() -> admin.awaitInSync(shard));
+    }
+
+    /// {@return the members of the shard, which all run and get no other process or disk fault}
+    List<ChaosNode> reserveShard() {
+        Deadline early = Deadline.in(Math.min(WAIT_MS, end.remainingMs()));
+        if (!anyFreeShard || !early.retry(this::reserveFreeShard)) {
+            reserve(Reservations.shard(shard));
+        }
+        List<ChaosNode> members = cluster.members(shard);
+        members.forEach(this::requireRunning);
+        return members;
+    }
+
+    /// Lets [#reserveShard] take another shard if this one is reserved, and wait twice as long. It is for faults that every round should have.
+    void useAnyFreeShard() {
+        anyFreeShard = true;
+    }
+
+    private boolean reserveFreeShard() {
+        int shards = cluster.settings().primaries();
+        for (int step = 0; step < shards; step++) {
+            int candidate = (shard + step) % shards;
+            String scope = Reservations.shard(candidate);
+            if (reservations.reserve(scope, scheduled.toString()).isEmpty()) {
+                reserved.add(scope);
+                shard = candidate;
+                return true;
+            }
+        }
+        return false;
     }
 
     /// {@return a fault that ends all processes}
@@ -150,7 +183,8 @@ public final class FaultContext {
         Deadline.sleep(Math.min(holdMs, end.remainingMs()));
     }
 
-    private boolean isDurable() {
+    /// {@return whether nodes keep every acknowledged write through a crash}
+    boolean isDurable() {
         return Reservations.isDurable(cluster.settings().directives());
     }
 

@@ -70,7 +70,7 @@ public final class FaultPlayer {
     }
 
     private void playOne(ScheduledFault scheduled) {
-        var context = new FaultContext(admin, reservations, scheduled, busySlots, end);
+        var context = new FaultContext(admin, nemesis, reservations, scheduled, busySlots, end);
         String subject = "-";
         try {
             Fault fault = prepare(scheduled, context);

@@ -30,6 +30,13 @@ public record FaultType(
         return name.equals("migrate-slots") || name.equals("kill-control-plane");
     }
 
+    /// {@return whether it is a pair of faults in a fixed order, which a plan uses more often}
+    ///
+    /// A mistake in lossless mode loses a write only under such a pair, and independent faults seldom form one.
+    boolean isPair() {
+        return group.equals("commit") || name.equals("file-restart-shard");
+    }
+
     /// {@return whether it starts several JVMs, so that a plan uses it less often}
     boolean isCostly() {
         return needs.contains(Capability.LOCAL_TOOLS);

@@ -86,6 +86,11 @@ public final class Nemesis {
         faults.reversed().forEach(this::heal);
     }
 
+    /// Records what a fault has seen of a node.
+    void observe(String function, String node, String value) {
+        recorder.record(Event.OBSERVER, Event.Kind.INFO, function, node, value, "-", null);
+    }
+
     /// Records a fault that could not be prepared.
     void skip(String name, String reason) {
         int number = count.incrementAndGet();

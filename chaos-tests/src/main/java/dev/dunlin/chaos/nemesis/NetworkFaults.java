@@ -33,6 +33,11 @@ public final class NetworkFaults {
                 .named(name);
     }
 
+    /// Drops the packets of one channel on these links.
+    static Fault drop(Cluster cluster, Set<Link> links, Channel channel) {
+        return filter(cluster, "-", "drop on " + links.size() + " links", links, channel, DROP);
+    }
+
     static Fault majority(FaultContext context) {
         List<String> nodes = shuffled(context);
         int size = 1 + context.random.nextInt(Math.max(1, (nodes.size() - 1) / 2));

@@ -15,7 +15,7 @@ public final class ProcessFaults {
         return kill(cluster, List.of(node));
     }
 
-    private static Fault kill(Cluster cluster, List<ChaosNode> nodes) {
+    static Fault kill(Cluster cluster, List<ChaosNode> nodes) {
         return new Fault(
                 "kill",
                 String.join(",", Fault.names(nodes)),

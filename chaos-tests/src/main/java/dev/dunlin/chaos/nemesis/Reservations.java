@@ -16,6 +16,9 @@ final class Reservations {
     /// Only one node at a time may lose its id. If a majority of the voters did, no replica could ever be elected.
     static final String NODE_IDS = "node-ids/";
 
+    /// Only one node at a time has a damaged file.
+    static final String DAMAGE = "damage/";
+
     private final Map<String, String> holders = new HashMap<>();
 
     static String shard(int shard) {

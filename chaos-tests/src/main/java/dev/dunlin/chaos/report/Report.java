@@ -135,11 +135,23 @@ public final class Report {
                         .reduce(Verdict::worse)
                         .orElse(Verdict.HARNESS)
                         .worse(atLeast);
+        reportCommitCoverage();
         Files.createDirectories(dir);
         SummaryJson.write(dir.resolve("summary.json"), results, notRun, seed);
         JunitXml.write(dir.resolve("junit.xml"), results, notRun);
         page.write(dir.resolve("index.html"), results, notRun, seed, overall);
         console.end(results, overall, dir.resolve("index.html"));
         return overall;
+    }
+
+    /// A lossless run in which no member was lost before a commit has not tested what replies wait for.
+    private void reportCommitCoverage() {
+        double count = Series.total(results, Measure.MEMBERS_LOST_UNCOMMITTED);
+        if (count > 0) {
+            console.line(Measure.MEMBERS_LOST_UNCOMMITTED.text() + ": " + Html.number(count));
+        } else if (count == 0) {
+            notRun(
+                    "no member was lost while writes were uncommitted, so commits were not tested; the faults of --nemesis commit do that");
+        }
     }
 }

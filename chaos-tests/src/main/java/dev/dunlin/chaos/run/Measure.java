@@ -9,6 +9,8 @@ public enum Measure {
     FAULTS("faults that took effect", "faults", ""),
     /// Replicas that became primaries.
     FAILOVERS("failovers", "failovers", ""),
+    /// Members of in-sync sets that a fault took away while writes waited for their commit. Only mixes in lossless mode have it.
+    MEMBERS_LOST_UNCOMMITTED("members lost while writes were uncommitted", "uncommitted", ""),
     /// Lost writes that WAIT had confirmed on all replicas.
     CONFIRMED_LOST("lost after WAIT", "confirmed", "writes"),
     /// Operations that a replaced primary answered although they were sent after the new one had served.

@@ -5,11 +5,13 @@ import dev.dunlin.chaos.checker.Expectations;
 import dev.dunlin.chaos.checker.Item;
 import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.cluster.DurabilityStatus;
+import dev.dunlin.chaos.history.Event;
 import dev.dunlin.chaos.nemesis.FaultPlayer;
 import dev.dunlin.chaos.nemesis.ScheduledFault;
 import dev.dunlin.chaos.run.Claim;
 import dev.dunlin.chaos.run.Evidence;
 import dev.dunlin.chaos.run.FinalRestart;
+import dev.dunlin.chaos.run.Measure;
 import dev.dunlin.chaos.run.RunContext;
 import dev.dunlin.chaos.run.Schedule;
 import java.time.Duration;
@@ -56,6 +58,12 @@ public final class MixedFaults implements Schedule {
 
     @Override
     public List<Claim> judge(Evidence evidence) {
+        if (evidence.settings().isLossless()) {
+            evidence.measures()
+                    .put(
+                            Measure.MEMBERS_LOST_UNCOMMITTED,
+                            (double) evidence.history().observed(Event.MEMBER_LOST).size());
+        }
         return List.of(
                 Claim.liveness(
                         "C22",

@@ -15,6 +15,11 @@ class RandomFaultsTest {
     private final List<ScheduledFault> plan =
             RandomFaults.plan(FaultTypes.ALL, HOUR, 1000, RandomFaults.defaultGapMs(1000), 1);
 
+    private final List<ScheduledFault> singles =
+            plan.stream().filter(fault -> !FaultTypes.single(fault.name()).isPair()).toList();
+    private final int groups =
+            (int) singles.stream().map(RandomFaultsTest::group).distinct().count();
+
     @Test
     void givenASeed_whenPlannedAgain_thenOnlyThatSeedGivesTheSameSchedule() {
         assertThat(plan)
@@ -28,8 +33,12 @@ class RandomFaultsTest {
 
     @Test
     void givenAllTypes_whenPlanned_thenEveryGroupAndThenEveryTypeComesBeforeARepeat() {
-        assertThat(plan.subList(0, 8)).extracting(RandomFaultsTest::group).doesNotHaveDuplicates();
-        assertThat(plan.subList(0, FaultTypes.ALL.size()))
+        int types = (int) FaultTypes.ALL.stream().filter(type -> !type.isPair()).count();
+
+        assertThat(singles.subList(0, groups))
+                .extracting(RandomFaultsTest::group)
+                .doesNotHaveDuplicates();
+        assertThat(singles.subList(0, types))
                 .extracting(ScheduledFault::name)
                 .doesNotHaveDuplicates();
     }
@@ -37,12 +46,12 @@ class RandomFaultsTest {
     @Test
     void givenALongRun_whenPlanned_thenGroupsAreEquallyFrequentAndTheCostlyFaultIsRare() {
         assertThat(
-                        plan.stream()
+                        singles.stream()
                                 .collect(
                                         Collectors.groupingBy(
                                                 RandomFaultsTest::group, Collectors.counting()))
                                 .values())
-                .allMatch(count -> Math.abs(count - plan.size() / 8) < 10);
+                .allMatch(count -> Math.abs(count - singles.size() / groups) < 10);
         assertThat(count("kill-control-plane")).isBetween(1L, count("failover") / 2);
     }
 
@@ -72,6 +81,19 @@ class RandomFaultsTest {
                             fault.durationMs() <= 8000
                                     && fault.atMs() <= 27_000
                                     && fault.endMs() <= 30_000);
+        }
+    }
+
+    @Test
+    void givenAllTypes_whenARoundOfTheDefaultLengthIsPlanned_thenItHasEveryPair() {
+        List<String> pairs =
+                FaultTypes.ALL.stream().filter(FaultType::isPair).map(FaultType::name).toList();
+
+        for (int seed = 0; seed < 100; seed++) {
+            assertThat(RandomFaults.plan(FaultTypes.ALL, Duration.ofMinutes(2), 1000, 2500, seed))
+                    .extracting(ScheduledFault::name)
+                    .contains("commit-replica-link", "file-restart-shard")
+                    .containsAll(pairs);
         }
     }
 

@@ -126,6 +126,37 @@ class ReportTest {
                 .isEqualTo(new Distribution(4, 1.0, 2.0, 5.0, 5.0));
     }
 
+    @Test
+    void givenMembersLostBeforeACommit_whenReported_thenTheyAreSummedUp() throws IOException {
+        report(List.of(lossless(2), lossless(0), lossless(1)));
+
+        assertThat(console.toString())
+                .contains("members lost while writes were uncommitted: 3")
+                .doesNotContain("commits were not tested");
+    }
+
+    @Test
+    void givenALosslessRunWithoutSuchALoss_whenReported_thenItSaysSo() throws IOException {
+        assertThat(report(List.of(lossless(0)))).isEqualTo(Verdict.PASS);
+
+        assertThat(console.toString()).contains("commits were not tested");
+        assertThat(dir.resolve("summary.json")).content().contains("commits were not tested");
+        assertThat(dir.resolve("index.html")).content().contains("commits were not tested");
+    }
+
+    @Test
+    void givenAnAsynchronousRun_whenReported_thenCommitsAreNotMentioned() throws IOException {
+        report(sideBySide());
+
+        assertThat(console.toString()).doesNotContain("uncommitted");
+    }
+
+    private RunResult lossless(double membersLost) {
+        RunResult run = SampleRuns.zombie(ServerKind.DUNLIN, 0, dir);
+        run.measures().put(Measure.MEMBERS_LOST_UNCOMMITTED, membersLost);
+        return run;
+    }
+
     private List<RunResult> sideBySide() {
         return List.of(
                 SampleRuns.zombie(ServerKind.REDIS, 20, dir),

@@ -52,6 +52,17 @@ public record DurabilityStatus(Map<String, String> fields) {
         return ids("members").contains(id);
     }
 
+    /// {@return the size of the in-sync set}
+    public int memberCount() {
+        return ids("members").size();
+    }
+
+    /// {@return how many bytes of a primary's log wait for their commit}
+    public long uncommittedBytes() {
+        String bytes = field("uncommitted_bytes");
+        return bytes.isEmpty() ? 0 : Long.parseLong(bytes);
+    }
+
     /// {@return whether the node with this id is a member or a keeper}
     public boolean needs(String id) {
         return Stream.of("members", "keepers", "next_keepers")
