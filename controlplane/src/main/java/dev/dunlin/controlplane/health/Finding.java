@@ -41,6 +41,7 @@ public record Finding(
         CONFIGURATION_OUTDATED,
         SHARED_ZONE,
         TTLS_HELD,
+        FILES_DAMAGED,
         NO_AUTOMATIC_FAILOVER,
         VOTERS_DIFFER,
         DIRECTIVES_NOT_STORED

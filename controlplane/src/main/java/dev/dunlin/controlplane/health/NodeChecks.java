@@ -7,8 +7,9 @@ import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Topology;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
-/// Checks where the nodes run, which stored configuration they have, and whether their TTLs are plausible.
+/// Checks where the nodes run, which stored configuration they have, whether their files are intact, and whether their TTLs are plausible.
 final class NodeChecks {
     /// `clusterctl import` moves expiry times 1,100 years ahead while it runs. A mean TTL above 100 years is taken for that.
     private static final long HELD_TTL_MS = 100 * 365 * 86_400_000L;
@@ -27,6 +28,7 @@ final class NodeChecks {
         var checks = new NodeChecks(snapshot);
         checks.places();
         checks.heldTtls();
+        checks.damagedFiles();
         if (!changing) {
             checks.storedVersions();
         }
@@ -86,6 +88,30 @@ final class NodeChecks {
                                         "node " + node.name(),
                                         "its mean TTL is above 100 years; keys do not expire during an import, or after one was interrupted",
                                         "clusterctl import --release-times (if an import was interrupted)")));
+    }
+
+    private void damagedFiles() {
+        for (ClusterNode node : topology.nodes()) {
+            Map<String, String> info = snapshot.infoOf(node);
+            if (Info.number(info, "file_awaiting_repair", 0) > 0) {
+                findings.add(
+                        new Finding(
+                                Finding.Check.FILES_DAMAGED,
+                                Finding.Severity.WARN,
+                                "node " + node.name(),
+                                "its files are damaged, so it has no data until it gets a full sync",
+                                "start the other nodes of its shard, if they are down"));
+            } else if (Info.number(info, "file_damages", 0) > 0) {
+                findings.add(
+                        new Finding(
+                                Finding.Check.FILES_DAMAGED,
+                                Finding.Severity.INFO,
+                                "node " + node.name(),
+                                "it has found a damaged file since it started; its log names the file",
+                                "check its disk; if this recurs, clusterctl replace-node "
+                                        + node.name()));
+            }
+        }
     }
 
     private void storedVersions() {

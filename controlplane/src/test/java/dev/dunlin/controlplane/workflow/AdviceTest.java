@@ -62,6 +62,18 @@ class AdviceTest {
     }
 
     @Test
+    void givenNodesWithDamagedFiles_whenChecked_thenOnlyTheOneWithoutDataIsAWarning()
+            throws Exception {
+        var cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
+        cluster.at(WorkflowFaultTest.at(7001)).moreInfo.put("file_damages", "1");
+        cluster.at(WorkflowFaultTest.at(7004)).moreInfo.put("file_awaiting_repair", "1");
+
+        assertThat(check(cluster, Finding.Check.FILES_DAMAGED))
+                .map(finding -> finding.severity() + " " + finding.object())
+                .containsExactly("WARN node 127.0.0.1:7004", "INFO node 127.0.0.1:7001");
+    }
+
+    @Test
     void givenTheOnlyReplicaOfAShard_whenItsRemovalIsPlanned_thenThePlanWarns() throws Exception {
         var cluster = WorkflowFaultTest.Scenario.MIGRATE.cluster();
         var client = new FakeNodeClient(cluster, 1, Fault.NONE, 0);

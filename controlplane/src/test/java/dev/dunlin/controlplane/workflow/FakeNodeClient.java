@@ -154,6 +154,7 @@ public final class FakeNodeClient implements NodeClient {
                     info.put("master_link_status", node.linkUp ? "up" : "down");
                     info.put("master_repl_offset", "1000000000");
                     info.put("slave_repl_offset", Long.toString(1_000_000_000 - node.lagBytes));
+                    info.putAll(node.moreInfo);
                     info.put("announced_location", node.location);
                     if (node.stored != null) {
                         info.put(
