@@ -7,8 +7,11 @@ import dev.dunlin.backup.run.Progress;
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.formats.aof.AofFormatException;
+import dev.dunlin.formats.aof.AofManifest.AofFile;
 import dev.dunlin.formats.aof.AofReader;
+import dev.dunlin.formats.aof.AofVerifier;
 import dev.dunlin.formats.aof.CommandBlock;
+import dev.dunlin.formats.aof.FileSum;
 import dev.dunlin.formats.aof.ManifestException;
 import dev.dunlin.formats.aof.ManifestText;
 import dev.dunlin.formats.rdb.RdbFormatException;
@@ -23,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// An RDB file, or an append-only file in one or several parts. The files are never changed.
 ///
@@ -44,7 +48,8 @@ public final class FileInput implements Input {
         this.path = path;
         this.progress = progress;
         Path named = Files.isDirectory(path) ? manifestIn(path) : path;
-        for (Path part : isManifest(named) ? listedIn(named) : List.of(named)) {
+        for (AofFile listed : filesOf(named)) {
+            Path part = named.resolveSibling(listed.name());
             if (!Files.isRegularFile(part)) {
                 throw new BackupException(
                         BackupException.Kind.NOT_FOUND,
@@ -53,9 +58,21 @@ public final class FileInput implements Input {
             }
             FileChannel file = open.add(FileChannel.open(part));
             parts.add(new Part(part, file, file.size()));
+            if (listed.sum() != null || !part.toString().endsWith(".rdb")) {
+                verify(parts.getLast(), listed.sum());
+            }
         }
         if (bytes() == 0) {
             throw damaged(path, "it is empty");
+        }
+    }
+
+    private static void verify(Part part, @Nullable FileSum expected) throws IOException {
+        try {
+            var verifier = new AofVerifier(part.file(), part.bytes(), expected);
+            while (verifier.next()) {}
+        } catch (AofFormatException e) {
+            throw damaged(part.path(), e.reason());
         }
     }
 
@@ -76,14 +93,18 @@ public final class FileInput implements Input {
         }
     }
 
-    private static List<Path> listedIn(Path manifest) throws IOException {
+    private static List<AofFile> filesOf(Path named) throws IOException {
+        return isManifest(named)
+                ? listedIn(named)
+                : List.of(new AofFile(String.valueOf(named.getFileName()), 1));
+    }
+
+    private static List<AofFile> listedIn(Path manifest) throws IOException {
         if (Files.size(manifest) > MANIFEST_BYTES_MAX) {
             throw damaged(manifest, "it is too long for a manifest");
         }
         try {
-            return ManifestText.parse(Files.readAllBytes(manifest)).toLoad().stream()
-                    .map(file -> manifest.resolveSibling(file.name()))
-                    .toList();
+            return ManifestText.parse(Files.readAllBytes(manifest)).toLoad();
         } catch (ManifestException e) {
             throw damaged(manifest, e.brief());
         }

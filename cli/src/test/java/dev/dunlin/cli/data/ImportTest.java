@@ -11,6 +11,7 @@ import dev.dunlin.clusterbus.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +104,18 @@ class ImportTest {
         Path file = log("SET a 1", "STOREDCONFIG APPLY text", "SET b 2");
 
         assertThat(target.clusterctl(0, "import", file)).contains("Wrote 2 commands from");
+    }
+
+    @Test
+    void givenAFileThatDiffersFromItsChecksum_whenImported_thenItIsRefused() throws IOException {
+        Path file = log("SET a 1");
+        Files.writeString(
+                file,
+                "#SUM:%08x:00000000\r\n".formatted(Files.size(file)),
+                StandardOpenOption.APPEND);
+
+        assertThat(target.clusterctl(5, "import", file))
+                .contains("checksum mismatch between bytes 0 and");
     }
 
     @Test
