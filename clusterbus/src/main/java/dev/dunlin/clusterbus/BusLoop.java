@@ -9,6 +9,7 @@ import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.Event;
 import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.store.NodesConfFile;
@@ -57,6 +58,7 @@ final class BusLoop {
     private long callSerial;
     private boolean stepping;
     private boolean stopped;
+    private ConfigurationStamp announced = ConfigurationStamp.UNANNOUNCED;
     private volatile @Nullable ClusterView view;
     private volatile @Nullable Throwable failure;
 
@@ -150,6 +152,11 @@ final class BusLoop {
             return;
         }
         try {
+            ConfigurationStamp configuration = host.configuration();
+            if (!configuration.equals(announced)) {
+                announced = configuration;
+                feed(new Event.ConfigurationStored(configuration, clock.nowMs()));
+            }
             feed(new Event.InSyncReported(host.inSyncStatus(), clock.nowMs()));
             feed(new Event.HostReported(host.status(), clock.nowMs()));
         } catch (RuntimeException broken) {

@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeId;
@@ -22,6 +23,11 @@ public interface ClusterHost {
 
     /// {@return the state of lossless mode; asked for together with [#status]}
     InSyncStatus inSyncStatus();
+
+    /// {@return the version of the stored configuration to announce; asked for together with [#status]}
+    default ConfigurationStamp configuration() {
+        return ConfigurationStamp.EMPTY;
+    }
 
     /// {@return how long ago the data loop last finished a turn}
     ///

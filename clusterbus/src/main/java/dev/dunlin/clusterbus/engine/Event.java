@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.model.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.BusMessage;
@@ -58,6 +59,9 @@ public sealed interface Event {
 
     /// The state of lossless mode. Due before the first tick, with every tick, and at once when the incarnation changes.
     record InSyncReported(InSyncStatus status, long nowMs) implements Event {}
+
+    /// The version of the host's stored configuration. Due before the first tick, and when it has changed.
+    record ConfigurationStored(ConfigurationStamp stamp, long nowMs) implements Event {}
 
     /// Writes are paused, as asked for with [Effect.PauseWrites], and the replication offset stays
     /// at `offset`.

@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.ClientEndpoints;
+import dev.dunlin.clusterbus.model.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
@@ -9,6 +10,7 @@ import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.wire.Gossip;
 import dev.dunlin.clusterbus.wire.GossipEntry;
+import dev.dunlin.clusterbus.wire.ext.ConfigurationExt;
 import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
@@ -109,9 +111,15 @@ final class GossipRules {
     /// others whenever it restarts.
     void extensions(Node sender, Gossip gossip, boolean couldAnnounce) {
         sender.history = null;
+        // A Dunlin node sends no extensions until it has heard from us.
+        if (!sender.isKeeperCapable || !gossip.extensions().isEmpty()) {
+            sender.announcedMs = core.nowMs;
+        }
         if (couldAnnounce && gossip.extensions().isEmpty()) {
             return;
         }
+        ConfigurationStamp configuration =
+                sender.isKeeperCapable ? ConfigurationStamp.UNANNOUNCED : null;
         String hostname = null;
         String nodename = null;
         InternalSecret secret = null;
@@ -126,11 +134,15 @@ final class GossipRules {
                 case HistoryExt history -> sender.history = history;
                 case LocationExt(Location location) -> sender.location = location;
                 case EndpointsExt(ClientEndpoints announced) -> endpoints = announced;
+                case ConfigurationExt(ConfigurationStamp stamp) -> configuration = stamp;
                 case ForgottenNodeExt forgotten -> forgotten(sender, forgotten);
             }
         }
         names(sender, hostname, nodename);
-        if (!Objects.equals(sender.internalSecret, secret) || !sender.endpoints.equals(endpoints)) {
+        if (!Objects.equals(sender.internalSecret, secret)
+                || !sender.endpoints.equals(endpoints)
+                || !Objects.equals(sender.configuration, configuration)) {
+            sender.configuration = configuration;
             sender.internalSecret = secret;
             sender.endpoints = endpoints;
             sender.touch();

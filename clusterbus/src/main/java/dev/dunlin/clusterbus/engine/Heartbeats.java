@@ -11,6 +11,7 @@ import dev.dunlin.clusterbus.wire.GossipEntry;
 import dev.dunlin.clusterbus.wire.Meet;
 import dev.dunlin.clusterbus.wire.Ping;
 import dev.dunlin.clusterbus.wire.Pong;
+import dev.dunlin.clusterbus.wire.ext.ConfigurationExt;
 import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
@@ -282,6 +283,9 @@ final class Heartbeats {
         }
         if (receiver.isKeeperCapable && !myself.endpoints.equals(ClientEndpoints.NONE)) {
             extensions.add(new EndpointsExt(myself.endpoints));
+        }
+        if (receiver.isKeeperCapable && myself.configuration != null) {
+            extensions.add(new ConfigurationExt(myself.configuration));
         }
         return extensions;
     }

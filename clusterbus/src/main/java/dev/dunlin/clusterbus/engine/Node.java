@@ -2,6 +2,7 @@
 package dev.dunlin.clusterbus.engine;
 
 import dev.dunlin.clusterbus.model.ClientEndpoints;
+import dev.dunlin.clusterbus.model.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.KeptRecord;
@@ -96,6 +97,11 @@ final class Node implements Comparable<Node> {
 
     /// What its last heartbeat said about its further ports. It is not stored.
     ClientEndpoints endpoints = ClientEndpoints.NONE;
+
+    /// What its last heartbeat said about its stored configuration, and when. They are not stored.
+    @Nullable ConfigurationStamp configuration;
+
+    long announcedMs;
 
     /// Whether its last heartbeat named any slots, as its own or as those of its primary.
     boolean claimsSlots;
@@ -449,7 +455,9 @@ final class Node implements Comparable<Node> {
                             outbound != null && outbound.open ? outbound.createdMs : 0,
                             inbound != null ? inbound.createdMs : 0,
                             internalSecret,
-                            endpoints);
+                            endpoints,
+                            configuration,
+                            announcedMs);
         }
         return view;
     }

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// @param inboundSinceMs when its link to us was opened, 0 when there is none
 /// @param internalSecret null unless it is a Redis 8 node
 /// @param endpoints [ClientEndpoints#NONE] until it has announced some
+/// @param configuration the version of its stored configuration; null until it has announced one, and for other servers
+/// @param announcedMs when its last heartbeat arrived that would have named that version; 0 if none has since this node started
 public record NodeView(
         NodeId id,
         NodeAddress address,
@@ -34,7 +36,9 @@ public record NodeView(
         long outboundSinceMs,
         long inboundSinceMs,
         @Nullable InternalSecret internalSecret,
-        ClientEndpoints endpoints) {
+        ClientEndpoints endpoints,
+        @Nullable ConfigurationStamp configuration,
+        long announcedMs) {
     /// {@return whether `CLUSTER NODES` calls the node connected}
     public boolean connected() {
         return flags.isMyself() || outboundSinceMs != 0;
@@ -66,6 +70,8 @@ public record NodeView(
                 outboundSinceMs,
                 inboundSinceMs,
                 internalSecret,
-                endpoints);
+                endpoints,
+                configuration,
+                announcedMs);
     }
 }

@@ -1,16 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 /// The settings, ACL users and function libraries of a whole cluster, as every node stores them (ADR 38).
 ///
@@ -21,10 +27,14 @@ import java.util.regex.Pattern;
 /// version 7
 /// setting maxmemory 3 1gb
 /// user app 7 on #5e88... ~app:* +@all
+/// user leaver 6 reset
 /// end
 /// ```
 ///
 /// The number in an item's line is the version that last set it. In a value, a backslash, CR and LF are written as `\\`, `\r` and `\n`.
+///
+/// A deleted user keeps a line with the rule `reset`, so that no node takes it from its own files again. To an older release that is a
+/// user who is off and has no rights.
 ///
 /// The values of users contain password hashes, so they must not be shown or logged.
 ///
@@ -36,10 +46,17 @@ public record StoredConfiguration(long version, SortedMap<ConfigItem, Entry> ent
     public static final int BYTES_MAX = 2 << 20;
 
     private static final String HEADER = "dunlin-configuration 1";
+    private static final String DELETED = "reset";
+    private static final Pattern PASSWORD = Pattern.compile("(?<=^| )[#><!]\\S*");
     private static final Pattern NAME = Pattern.compile("[!-~\\x80-\\xff]{1,256}");
     private static final Pattern VERSION = Pattern.compile("version (\\d{1,18})");
     private static final Pattern LINE =
             Pattern.compile("(setting|user|library) ([^ ]+) (\\d{1,18}) (.*)", Pattern.DOTALL);
+
+    private static final Comparator<Entry> NEWER =
+            Comparator.comparingLong(Entry::version)
+                    .thenComparing(entry -> entry.value().equals(DELETED))
+                    .thenComparing(Entry::value);
 
     /// @param value a setting's value, a user's rules, or a library's code
     /// @param version the version that last set it
@@ -57,45 +74,120 @@ public record StoredConfiguration(long version, SortedMap<ConfigItem, Entry> ent
     }
 
     public Optional<String> value(ConfigItem item) {
-        return Optional.ofNullable(entries.get(item)).map(Entry::value);
+        return Optional.ofNullable(entries.get(item))
+                .filter(_ -> !isDeleted(item))
+                .map(Entry::value);
     }
 
-    /// {@return the value of each item}
+    /// {@return the value of each item, without the deleted users}
     public Map<ConfigItem, String> values() {
-        var values = new TreeMap<ConfigItem, String>();
-        entries.forEach((item, entry) -> values.put(item, entry.value()));
-        return values;
+        return setSince(EMPTY);
     }
 
-    /// {@return the next version, in which the items of `set` are set again even if their values stay}
+    /// {@return whether the item is a user that no node may have}
+    public boolean isDeleted(ConfigItem item) {
+        Entry entry = entries.get(item);
+        return item.kind() == ConfigItem.Kind.USER
+                && entry != null
+                && entry.value().equals(DELETED);
+    }
+
+    public List<ConfigItem> deletedUsers() {
+        return entries.keySet().stream().filter(this::isDeleted).toList();
+    }
+
+    /// {@return the next version, in which the items of `set` are set again even if their values stay} A removed user is deleted.
     public StoredConfiguration next(Map<ConfigItem, String> set, Collection<ConfigItem> removed) {
         var changed = new TreeMap<>(entries);
-        removed.forEach(changed::remove);
+        for (ConfigItem item : removed) {
+            if (item.kind() == ConfigItem.Kind.USER) {
+                changed.put(item, new Entry(DELETED, version + 1));
+            } else {
+                changed.remove(item);
+            }
+        }
         set.forEach((item, value) -> changed.put(item, new Entry(value, version + 1)));
         return new StoredConfiguration(version + 1, changed);
     }
 
+    /// {@return the same version without these items} Each node's own files decide about them, also about a user.
+    public StoredConfiguration without(Collection<ConfigItem> items) {
+        var changed = new TreeMap<>(entries);
+        items.forEach(changed::remove);
+        return new StoredConfiguration(version, changed);
+    }
+
     /// {@return the next version, with the items and values of `earlier`}
     public StoredConfiguration revertedTo(StoredConfiguration earlier) {
-        var set = new TreeMap<>(earlier.values());
-        set.entrySet().removeAll(values().entrySet());
-        return next(set, earlier.removedSince(this));
+        var changed = new TreeMap<ConfigItem, Entry>();
+        earlier.entries.forEach((item, entry) -> {
+            Entry present = entries.get(item);
+            changed.put(
+                    item,
+                    present != null && present.value().equals(entry.value())
+                            ? present
+                            : new Entry(entry.value(), version + 1));
+        });
+        return new StoredConfiguration(version + 1, changed);
+    }
+
+    /// {@return the next version after two different ones with the same number} Both sides get the same result, in which a deleted user
+    /// stays deleted.
+    public StoredConfiguration mergedWith(StoredConfiguration other) {
+        var merged = new TreeMap<ConfigItem, Entry>();
+        for (StoredConfiguration side : List.of(this, other)) {
+            side.entries.forEach((item, entry) -> {
+                // An old item that one side lacks was removed there.
+                if (entry.version() == version
+                        || side.isDeleted(item)
+                        || (entries.containsKey(item) && other.entries.containsKey(item))) {
+                    merged.merge(item, entry, BinaryOperator.maxBy(NEWER));
+                }
+            });
+        }
+        return new StoredConfiguration(version + 1, merged);
     }
 
     /// {@return what a node that has `before` must set}
     public Map<ConfigItem, String> setSince(StoredConfiguration before) {
         var set = new TreeMap<ConfigItem, String>();
         entries.forEach((item, entry) -> {
-            if (!entry.equals(before.entries.get(item))) {
+            if (!entry.equals(before.entries.get(item)) && !isDeleted(item)) {
                 set.put(item, entry.value());
             }
         });
         return set;
     }
 
-    /// {@return what a node that has `before` must remove}
+    /// {@return what a node that has `before` must remove} It deletes a user if [#isDeleted] says so, and otherwise uses its own files.
     public List<ConfigItem> removedSince(StoredConfiguration before) {
-        return before.entries.keySet().stream().filter(item -> !entries.containsKey(item)).toList();
+        return Stream.concat(
+                        before.entries.keySet().stream().filter(item -> !entries.containsKey(item)),
+                        deletedUsers().stream()
+                                .filter(user ->
+                                        !Objects.equals(
+                                                entries.get(user), before.entries.get(user))))
+                .sorted()
+                .toList();
+    }
+
+    /// {@return the items that were set or removed since `before`, in order}
+    public List<ConfigItem> changedSince(StoredConfiguration before) {
+        return Stream.concat(setSince(before).keySet().stream(), removedSince(before).stream())
+                .sorted()
+                .toList();
+    }
+
+    /// {@return what a node announces about this version} It does not depend on passwords, so it does not help to guess one.
+    public ConfigurationStamp stamp() {
+        var checksum = new CRC32C();
+        entries.forEach((item, entry) -> {
+            String value = PASSWORD.matcher(entry.value()).replaceAll("#");
+            checksum.update(
+                    (item + " " + entry.version() + " " + value + "\n")
+                            .getBytes(StandardCharsets.ISO_8859_1));
+        });
+        return new ConfigurationStamp(version, (int) checksum.getValue());
     }
 
     /// {@return the text that [#parse] reads}

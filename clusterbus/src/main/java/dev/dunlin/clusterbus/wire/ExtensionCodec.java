@@ -10,12 +10,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClientEndpoints.PortPair;
+import dev.dunlin.clusterbus.model.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.ExternalAddress;
 import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardId;
+import dev.dunlin.clusterbus.wire.ext.ConfigurationExt;
 import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
@@ -46,6 +48,7 @@ final class ExtensionCodec {
 
     private static final int LOCATION = 0xd002;
     private static final int ENDPOINTS = 0xd003;
+    private static final int CONFIGURATION = 0xd004;
 
     /// Five ports and the relay key. The external host follows as text.
     private static final int ENDPOINTS_FIXED_BYTES = 5 * Short.BYTES + 2 * Long.BYTES;
@@ -86,6 +89,11 @@ final class ExtensionCodec {
                 out.writeBoolean(linkUp);
             }
             case EndpointsExt(ClientEndpoints endpoints) -> writeEndpoints(out, endpoints);
+            case ConfigurationExt(ConfigurationStamp(long version, int checksum)) -> {
+                writeType(out, CONFIGURATION);
+                out.writeLong(version);
+                out.writeInt(checksum);
+            }
             case LocationExt(Location(int zone, int machine)) -> {
                 writeType(out, LOCATION);
                 out.writeInt(zone);
@@ -125,7 +133,7 @@ final class ExtensionCodec {
                 throw new Malformed(DecodeFailure.BAD_EXTENSION);
             }
             int type = frame.getUnsignedShort(at + EXTENSION_TYPE_AT);
-            if (type <= SHARD_ID || type == HISTORY || type == LOCATION || type == ENDPOINTS) {
+            if (type <= SHARD_ID || (type >= HISTORY && type <= CONFIGURATION)) {
                 PingExtension extension = readKnown(frame, at, (int) length, type);
                 if (extension == null) {
                     ignored++;
@@ -168,6 +176,13 @@ final class ExtensionCodec {
                             ? endpoints(frame.slice(payload, payloadBytes))
                             : null;
             case LOCATION -> length >= LOCATION_BYTES ? location(frame, payload) : null;
+            case CONFIGURATION ->
+                    payloadBytes >= Long.BYTES + Integer.BYTES
+                            ? new ConfigurationExt(
+                                    new ConfigurationStamp(
+                                            frame.getLong(payload),
+                                            frame.getInt(payload + Long.BYTES)))
+                            : null;
             default -> length == SHARD_ID_BYTES ? shardId(frame, payload) : null;
         };
     }

@@ -46,4 +46,27 @@ class StoredConfigurationTest {
         assertThat(third.values()).isEqualTo(first.values());
         assertThat(third.setSince(second)).containsOnlyKeys(SAVE);
     }
+
+    @Test
+    void givenTwoVersionsWithOneNumber_whenMerged_thenBothSidesAgreeAndTheUserStaysDeleted() {
+        var base = StoredConfiguration.EMPTY.next(Map.of(SAVE, "60 1", APP, "on"), List.of());
+        var one = base.next(Map.of(), List.of(APP, SAVE));
+        var other = base.next(Map.of(APP, "on nopass", LIBRARY, "code"), List.of());
+
+        var merged = one.mergedWith(other);
+
+        assertThat(one.stamp().lacks(other.stamp())).isTrue();
+        assertThat(merged).isEqualTo(other.mergedWith(one));
+        assertThat(merged.values()).containsOnlyKeys(LIBRARY);
+        assertThat(merged.deletedUsers()).containsExactly(APP);
+        assertThat(merged.stamp().lacks(one.stamp())).isFalse();
+    }
+
+    @Test
+    void givenTwoPasswords_whenStamped_thenTheStampDoesNotTellThemApart() {
+        assertThat(StoredConfiguration.EMPTY.next(Map.of(APP, "on #aa"), List.of()).stamp())
+                .isEqualTo(
+                        StoredConfiguration.EMPTY.next(Map.of(APP, "on #bb"), List.of()).stamp());
+        assertThat(StoredConfiguration.EMPTY.stamp()).isEqualTo(ConfigurationStamp.EMPTY);
+    }
 }

@@ -323,6 +323,8 @@ public final class SimNode {
                     new Event.LinkClosed(closed.link(), closed.byPeer(), nowMs);
             case Event.HostReported report -> new Event.HostReported(report.status(), nowMs);
             case Event.InSyncReported report -> new Event.InSyncReported(report.status(), nowMs);
+            case Event.ConfigurationStored stored ->
+                    new Event.ConfigurationStored(stored.stamp(), nowMs);
             case Event.CommandIssued issued ->
                     new Event.CommandIssued(issued.token(), issued.command(), nowMs);
             case Event.WritesPaused paused -> new Event.WritesPaused(paused.offset(), nowMs);

@@ -4,6 +4,7 @@ package dev.dunlin.clusterbus.testkit;
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClientEndpoints.PortPair;
+import dev.dunlin.clusterbus.model.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.ExternalAddress;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.Location;
@@ -34,6 +35,7 @@ import dev.dunlin.clusterbus.wire.PublishBody;
 import dev.dunlin.clusterbus.wire.PublishShard;
 import dev.dunlin.clusterbus.wire.Unknown;
 import dev.dunlin.clusterbus.wire.Update;
+import dev.dunlin.clusterbus.wire.ext.ConfigurationExt;
 import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
@@ -143,7 +145,7 @@ public final class RandomMessages {
     }
 
     private static PingExtension extension(RandomGenerator random) {
-        return switch (random.nextInt(6)) {
+        return switch (random.nextInt(7)) {
             case 0 -> new HostnameExt("a".repeat(1 + random.nextInt(255)));
             case 1 -> new HumanNodenameExt("rack/" + random.nextInt(1_000_000));
             case 2 -> new ForgottenNodeExt(NodeId.random(random), random.nextLong(1_000_000));
@@ -156,6 +158,9 @@ public final class RandomMessages {
                                     ExternalAddress.of(
                                             "a".repeat(random.nextInt(256)), port(random)),
                                     new UUID(random.nextLong(), random.nextLong())));
+            case 5 ->
+                    new ConfigurationExt(
+                            new ConfigurationStamp(random.nextLong(), random.nextInt()));
             default -> new ShardIdExt(ShardId.random(random));
         };
     }

@@ -10,10 +10,16 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.config.TextFiles;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Gives [Users] what the configuration says: `user` lines or `aclfile`, and `requirepass` or `requirepass-file`.
 ///
@@ -22,6 +28,8 @@ import java.util.stream.Stream;
 ///
 /// Thread: owned by the node's loop.
 public final class UserSources {
+    private static final Logger LOG = LoggerFactory.getLogger(UserSources.class);
+
     private final Users users;
     private final Settings settings;
 
@@ -33,6 +41,9 @@ public final class UserSources {
 
     /// The users of the stored configuration.
     private final Map<String, Rights> stored = new HashMap<>();
+
+    /// The users that the stored configuration has deleted. The node's own files do not bring them back.
+    private final Set<String> deleted = new HashSet<>();
 
     public UserSources(Users users, Settings settings) {
         this.users = users;
@@ -66,25 +77,52 @@ public final class UserSources {
         declared.put(User.DEFAULT, keepsItsOwn ? ofDefault : ofDefault.withPasswords(passwords()));
         own.clear();
         own.putAll(declared);
+        for (String name : deleted) {
+            if (declared.remove(name) != null) {
+                LOG.warn(
+                        "declared user is ignored, because it was deleted in the cluster name={}",
+                        name);
+            }
+        }
         declared.putAll(stored);
         users.replace(declared);
     }
 
     /// Throws unless a user of the stored configuration may have this name and these rules.
-    public void checkStored(String name, String rules) throws RuleException {
-        Rights _ = users.declare(name, RuleText.words(rules));
+    ///
+    /// @return the rules as ACL LIST would show them
+    public String checkStored(String name, String rules) throws RuleException {
+        return String.join(" ", users.declare(name, RuleText.words(rules)).rules());
+    }
+
+    /// {@return the rules that the node's own files declare for a user}
+    public Optional<String> ownRules(String name) {
+        return Optional.ofNullable(own.get(name)).map(rights -> String.join(" ", rights.rules()));
+    }
+
+    public boolean isStored(String name) {
+        return stored.containsKey(name);
     }
 
     /// Sets a user of the stored configuration. It takes the place of one that the node's own files declare, also after they are reloaded.
     public void store(String name, String rules) throws RuleException {
         Rights rights = users.declare(name, RuleText.words(rules));
+        deleted.remove(name);
         stored.put(name, rights);
         users.replace(name, rights);
+    }
+
+    /// Deletes a user, whatever the node's own files declare now or later.
+    public void delete(String name) {
+        stored.remove(name);
+        deleted.add(name);
+        users.delete(List.of(name));
     }
 
     /// Removes a user of the stored configuration. If the node's own files declare it, it gets their rules.
     public void unstore(String name) {
         stored.remove(name);
+        deleted.remove(name);
         Rights declared = own.get(name);
         if (declared == null) {
             users.delete(List.of(name));
@@ -95,15 +133,27 @@ public final class UserSources {
 
     /// {@return each user's name and rules, for the node's own files} The stored configuration stays out of them, or its users could not be deleted.
     public List<List<String>> declarations() {
-        return users.all().stream()
-                .filter(user -> !stored.containsKey(user.name()) || own.containsKey(user.name()))
-                .map(user ->
-                        User.declaration(
-                                user.name(),
-                                stored.containsKey(user.name())
-                                        ? own.getOrDefault(user.name(), user.rights())
-                                        : user.rights()))
+        return toDeclare().entrySet().stream()
+                .map(user -> User.declaration(user.getKey(), user.getValue()))
                 .toList();
+    }
+
+    private Map<String, Rights> toDeclare() {
+        var declared = new TreeMap<String, Rights>();
+        for (User user : users.all()) {
+            Rights rights = isStored(user.name()) ? own.get(user.name()) : user.rights();
+            if (rights != null) {
+                declared.put(user.name(), rights);
+            }
+        }
+        return declared;
+    }
+
+    /// Call this when [#declarations] have been written to the node's own files.
+    public void declared() {
+        Map<String, Rights> declared = toDeclare();
+        own.clear();
+        own.putAll(declared);
     }
 
     public void save() throws IOException {
@@ -112,6 +162,7 @@ public final class UserSources {
                 declarations().stream()
                         .map(words -> User.line(words) + "\n")
                         .collect(Collectors.joining()));
+        declared();
     }
 
     /// Takes the lines of `requirepass-file`.

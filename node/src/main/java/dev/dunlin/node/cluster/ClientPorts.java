@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param externalClient whether the client has come through the external port
 public record ClientPorts(boolean tlsCluster, boolean tlsClient, boolean externalClient) {
     /// {@return the address with the asker's port as its main one}
-    NodeAddress of(NodeAddress address) {
+    public NodeAddress of(NodeAddress address) {
         return tlsCluster == tlsClient || address.secondaryPort() == 0
                 ? address
                 : address.withPortsSwapped();

@@ -10,6 +10,7 @@ import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeId;
@@ -26,6 +27,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Connects the data node to the cluster bus: passes the bus's orders to the node's loop, and the node's status to the bus.
@@ -84,6 +86,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     private final boolean tlsCluster;
     private final BooleanSupplier tlsReplication;
     private final LongSupplier millisSinceLastTurn;
+    private final Supplier<ConfigurationStamp> configuration;
     private final ClusterBus bus;
     private final MessagesWaiting messages = new MessagesWaiting(HeapBudget.queueBytesMax());
     private volatile HostStatus status;
@@ -113,7 +116,8 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
             HostStatus loaded,
             long incarnation,
             SteadyClock clock,
-            LongSupplier millisSinceLastTurn)
+            LongSupplier millisSinceLastTurn,
+            Supplier<ConfigurationStamp> configuration)
             throws IOException, NodesConfException {
         this.orders = orders;
         this.status = loaded;
@@ -121,6 +125,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
         this.tlsCluster = config.tls();
         this.tlsReplication = tlsReplication;
         this.millisSinceLastTurn = millisSinceLastTurn;
+        this.configuration = configuration;
         this.bus = ClusterBus.start(config, this, transport, clock);
         this.view = bus.view();
         this.routing = RoutingTable.of(view, null);
@@ -133,6 +138,7 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     /// @param incarnation that of the loaded data set
     /// @param clock the clock of the node's loop
     /// @param millisSinceLastTurn tells how long ago the node's loop last finished a turn; called on the bus loop
+    /// @param configuration tells the version of the stored configuration; called on the bus loop
     /// @throws NodesConfException when nodes.conf is broken or in use
     /// @throws IOException when it cannot be read or written, or the bus port is taken
     public static ClusterMember join(
@@ -143,7 +149,8 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
             HostStatus loaded,
             long incarnation,
             SteadyClock clock,
-            LongSupplier millisSinceLastTurn)
+            LongSupplier millisSinceLastTurn,
+            Supplier<ConfigurationStamp> configuration)
             throws IOException, NodesConfException {
         return new ClusterMember(
                 config,
@@ -153,7 +160,8 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
                 loaded,
                 incarnation,
                 clock,
-                millisSinceLastTurn);
+                millisSinceLastTurn,
+                configuration);
     }
 
     /// {@return the cluster as this node sees it now, or as it saw it at [#holdView]}
@@ -348,6 +356,16 @@ public final class ClusterMember implements ClusterHost, AutoCloseable {
     public void wasFrozen() {
         frozenUntilMs = bus.clock().nowMs();
         bus.hostWasFrozen();
+    }
+
+    /// {@return when the node's loop last resumed after a freeze, by the loop's clock, or 0}
+    public long frozenUntilMs() {
+        return frozenUntilMs;
+    }
+
+    @Override
+    public ConfigurationStamp configuration() {
+        return configuration.get();
     }
 
     /// Publishes the node's status, which the bus reads at its next tick.

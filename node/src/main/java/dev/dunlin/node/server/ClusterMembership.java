@@ -16,6 +16,7 @@ import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.lossless.Incarnation;
 import dev.dunlin.node.network.Network;
 import dev.dunlin.node.replication.SnapshotCut;
+import dev.dunlin.node.stored.ConfigurationSync;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
@@ -37,6 +38,7 @@ final class ClusterMembership implements AutoCloseable {
     private final NodeGuards guards;
     private final ClusterOrders orders;
     private final Incarnation incarnation;
+    private final ConfigurationSync configuration;
     private final Executor background;
     private final UUID relayKey = UUID.randomUUID();
     private volatile @Nullable ClusterMember member;
@@ -56,6 +58,7 @@ final class ClusterMembership implements AutoCloseable {
             NodeGuards guards,
             ClusterOrders orders,
             Incarnation incarnation,
+            ConfigurationSync configuration,
             Executor background) {
         this.loop = loop;
         this.settings = settings;
@@ -63,6 +66,7 @@ final class ClusterMembership implements AutoCloseable {
         this.guards = guards;
         this.orders = orders;
         this.incarnation = incarnation;
+        this.configuration = configuration;
         this.background = background;
     }
 
@@ -85,6 +89,7 @@ final class ClusterMembership implements AutoCloseable {
             announced = name;
             announcedIp = ip;
             configureRouting(joined);
+            configuration.join(joined);
             guards.join(joined);
             orders.join(joined);
             loop.watchPauses(config.engine().leaseMs(), joined::wasFrozen);
@@ -105,7 +110,8 @@ final class ClusterMembership implements AutoCloseable {
                         status,
                         dataIncarnation,
                         loop.clock(),
-                        loop::idleMs);
+                        loop::idleMs,
+                    configuration::announced);
         return started;
     }
 

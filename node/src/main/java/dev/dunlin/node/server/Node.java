@@ -265,6 +265,7 @@ public final class Node implements AutoCloseable {
                 () -> partsClosed = true,
                 parts.clients::close,
                 parts.primaryPort::close,
+                parts.configurationSync::close,
                 parts.slotMigrator::close,
                 parts.persistence::close,
                 parts.fileChecks::close,

@@ -35,6 +35,7 @@ final class NodeDuties {
                 .add("moves of keys", parts.migrator::tick)
                 .add("slot migrations", parts.slotMigrator::checkProgress)
                 .add("shutdown", () -> parts.shutdown.check(parts.loop.steadyMs()))
+                .add("the stored configuration", parts.configurationSync::tick)
                 .add("held commands", parts::retryHeld)
                 .add("the primary port", parts.primaryPort::tick)
                 .add("blocked clients", () -> checkBlocked(parts))
@@ -70,7 +71,7 @@ final class NodeDuties {
         parts.health.observe(
                 new Readiness.Facts(
                         parts.shutdown.isUnderWay(),
-                        parts.loadProgress.isLoading(),
+                        parts.loadProgress.isLoading() || parts.configurationSync.isStuck(),
                         parts.clustered,
                         clusterView(),
                         parts.replication.linkState()));

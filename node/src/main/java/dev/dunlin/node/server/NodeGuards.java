@@ -46,6 +46,7 @@ final class NodeGuards implements Guards, PrimaryLease {
     private final HotSettings settings;
     private final NodeState state;
     private final NodeLoop loop;
+    private final ConfigurationGuard configuration;
     private final KeyRouting routing = new KeyRouting();
     private final StopLimit stopLimit = new StopLimit();
     private final StallGuard stallGuard;
@@ -62,7 +63,12 @@ final class NodeGuards implements Guards, PrimaryLease {
     /// When a client was last redirected to the owner of a slot.
     private long redirectedMs;
 
-    NodeGuards(HotSettings settings, NodeState state, NodeLoop loop) {
+    NodeGuards(
+            HotSettings settings,
+            NodeState state,
+            NodeLoop loop,
+            ConfigurationGuard configuration) {
+        this.configuration = configuration;
         this.loop = loop;
         this.settings = settings;
         this.state = state;
@@ -165,6 +171,9 @@ final class NodeGuards implements Guards, PrimaryLease {
     public boolean mustWait(CommandContext ctx, Client client, Command command, Args args) {
         if (client.fromPrimary() || client.replica() || client.port() == PortKind.SENTINEL) {
             return false;
+        }
+        if (configuration.mustWait(ctx, client, command, args)) {
+            return true;
         }
         long steadyMs = ctx.steadyMs();
         if (pausedUntilMs > steadyMs
@@ -301,6 +310,9 @@ final class NodeGuards implements Guards, PrimaryLease {
         settings.refresh();
         if (ctx.access().mustLogIn(client) && !command.has(Flag.NO_AUTH)) {
             return RespError.NO_AUTH;
+        }
+        if (configuration.refuses(ctx, client, command, args)) {
+            return ConfigurationGuard.OUTDATED;
         }
         RespError denied = ctx.access().refusal(client, command, args);
         if (denied != null) {

@@ -59,6 +59,7 @@ import dev.dunlin.node.replication.ReplicationLog;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.sentinel.Sentinel;
 import dev.dunlin.node.stored.ConfigurationStore;
+import dev.dunlin.node.stored.ConfigurationSync;
 import dev.dunlin.node.stored.StoredLibraries;
 import dev.dunlin.node.tracking.Tracking;
 import dev.dunlin.node.upkeep.Defragmentation;
@@ -122,6 +123,7 @@ final class NodeParts {
     final SlotMigrator slotMigrator;
     final ClusterOrders clusterOrders;
     final ClusterMembership membership;
+    final ConfigurationSync configurationSync;
 
     // Memory
     final ExpiryAndReclaim expiryAndReclaim;
@@ -196,7 +198,17 @@ final class NodeParts {
         new SecretFiles(loop, settings, background).start(context.access().sources());
         storedConfiguration.start(context.access().sources());
         network = new Network(loop, transport, settings, this::isUnprotected, background);
-        guards = new NodeGuards(hotSettings, policy, loop);
+        configurationSync =
+                new ConfigurationSync(
+                        loop,
+                        settings,
+                        network,
+                        storedConfiguration,
+                        context.access().sources(),
+                        this::retryHeld);
+        guards =
+                new NodeGuards(
+                        hotSettings, policy, loop, new ConfigurationGuard(configurationSync));
         log = new ReplicationLog(ReplicationLog.CHUNK_BYTES, replicationConfig().backlogBytes());
         writeLog = new LogWriter(log);
         runner = new CommandRunner(commands, context, guards, writeLog);
@@ -238,7 +250,14 @@ final class NodeParts {
         clusterOrders = newClusterOrders(stop, refuse);
         membership =
                 new ClusterMembership(
-                        loop, settings, network, guards, clusterOrders, incarnation, background);
+                        loop,
+                        settings,
+                        network,
+                        guards,
+                        clusterOrders,
+                        incarnation,
+                        configurationSync,
+                        background);
         log.onRoom(() -> offer(this::retryHeld));
         dataSet.watch(appendOnly, inSync);
 

@@ -2,6 +2,7 @@
 package dev.dunlin.node.stored;
 
 import dev.dunlin.clusterbus.model.ConfigItem;
+import dev.dunlin.clusterbus.model.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.StoredConfiguration;
 import dev.dunlin.node.acl.RuleException;
 import dev.dunlin.node.acl.User;
@@ -9,14 +10,12 @@ import dev.dunlin.node.acl.UserSources;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
-import dev.dunlin.node.config.TextFiles;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,15 +25,15 @@ import org.slf4j.LoggerFactory;
 public final class ConfigurationStore {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationStore.class);
 
-    private final Path file;
+    private final ConfigurationFile file;
     private final Settings settings;
     private final StoredSettings storedSettings;
     private final StoredLibraries libraries = new StoredLibraries();
     private StoredConfiguration current = StoredConfiguration.EMPTY;
+    private ConfigurationStamp stamp = ConfigurationStamp.EMPTY;
 
     private ConfigurationStore(Settings settings) {
-        Path nodesConf = settings.path(Directives.CLUSTER_CONFIG_FILE);
-        this.file = nodesConf.resolveSibling(nodesConf.getFileName() + ".stored");
+        this.file = new ConfigurationFile(settings.path(Directives.CLUSTER_CONFIG_FILE));
         this.settings = settings;
         this.storedSettings = new StoredSettings(settings);
     }
@@ -44,13 +43,16 @@ public final class ConfigurationStore {
     /// @throws IOException when the node must not start, because it would lack users or settings of its cluster
     public static ConfigurationStore open(Settings settings) throws IOException {
         var store = new ConfigurationStore(settings);
-        if (settings.get(Directives.CLUSTER_ENABLED) && Files.exists(store.file)) {
+        if (settings.get(Directives.CLUSTER_ENABLED)) {
             try {
-                store.current = StoredConfiguration.parse(TextFiles.read(store.file));
+                store.current = store.file.read();
+                store.stamp = store.current.stamp();
                 var _ = store.storedSettings.apply(store.current.values(), List.of());
             } catch (IllegalArgumentException | ConfigurationRefused e) {
                 throw store.unusable(e);
             }
+        }
+        if (store.current.version() > 0) {
             LOG.info(
                     "stored configuration loaded version={} items={}",
                     store.current.version(),
@@ -62,7 +64,7 @@ public final class ConfigurationStore {
     /// Applies the users and libraries that [#open] has read. Call it before the node serves.
     public void start(UserSources users) throws IOException {
         try {
-            applyUsersAndLibraries(users, current.values(), List.of());
+            applyUsersAndLibraries(users, current.values(), current.deletedUsers());
         } catch (ConfigurationRefused e) {
             throw unusable(e);
         }
@@ -71,10 +73,10 @@ public final class ConfigurationStore {
     private IOException unusable(Exception cause) {
         return new IOException(
                 "the stored configuration in "
-                        + file
+                        + file.path()
                         + " cannot be used: "
                         + cause.getMessage()
-                        + ". Copy the file from another node, or delete it and run clusterctl config sync when this node is up",
+                        + ". Replace it and its .copy by those of another node, and run clusterctl config sync when this node is up",
                 cause);
     }
 
@@ -103,6 +105,10 @@ public final class ConfigurationStore {
         return fields;
     }
 
+    public ConfigurationStamp stamp() {
+        return stamp;
+    }
+
     public StoredLibraries libraries() {
         return libraries;
     }
@@ -114,9 +120,8 @@ public final class ConfigurationStore {
             throws ConfigurationRefused {
         Map<ConfigItem, String> set = next.setSince(current);
         storedSettings.check(set, next.removedSince(current));
-        for (var change : set.entrySet()) {
-            ConfigItem item = change.getKey();
-            if (item.kind() == ConfigItem.Kind.USER) {
+        for (ConfigItem item : next.changedSince(current)) {
+            if (item.kind() == ConfigItem.Kind.USER && next.entries().containsKey(item)) {
                 if (List.of(User.DEFAULT, settings.get(Directives.MASTER_USER), caller)
                         .contains(item.name())) {
                     throw new ConfigurationRefused(
@@ -124,12 +129,37 @@ public final class ConfigurationStore {
                             "the default user and the users of replicas and of the control plane belong in each node's own files");
                 }
                 try {
-                    users.checkStored(item.name(), change.getValue());
+                    var _ = users.checkStored(item.name(), set.getOrDefault(item, ""));
                 } catch (RuleException e) {
                     throw refusal(item, e);
                 }
             }
         }
+    }
+
+    /// {@return the settings and users of `next` and those that it removes, as CONFIG GET and ACL LIST would show them} A user that would
+    /// not exist is left out.
+    public Map<ConfigItem, String> preview(StoredConfiguration next, UserSources users)
+            throws ConfigurationRefused {
+        Map<ConfigItem, String> set = next.values();
+        List<ConfigItem> removed = next.removedSince(current);
+        var values = new TreeMap<>(storedSettings.preview(set, removed));
+        for (var entry : set.entrySet()) {
+            ConfigItem item = entry.getKey();
+            try {
+                if (item.kind() == ConfigItem.Kind.USER) {
+                    values.put(item, users.checkStored(item.name(), entry.getValue()));
+                }
+            } catch (RuleException e) {
+                throw refusal(item, e);
+            }
+        }
+        for (ConfigItem item : removed) {
+            if (item.kind() == ConfigItem.Kind.USER && !next.isDeleted(item)) {
+                users.ownRules(item.name()).ifPresent(rules -> values.put(item, rules));
+            }
+        }
+        return values;
     }
 
     private static ConfigurationRefused refusal(ConfigItem user, RuleException cause) {
@@ -139,11 +169,10 @@ public final class ConfigurationStore {
 
     /// Applies what `next` has changed, and stores it. It must have passed [#check].
     public void apply(StoredConfiguration next, UserSources users) throws ConfigurationRefused {
-        Map<ConfigItem, String> set = next.setSince(current);
-        List<ConfigItem> removed = next.removedSince(current);
-        List<Settings.Change> undo = storedSettings.apply(set, removed);
+        List<Settings.Change> undo =
+                storedSettings.apply(next.setSince(current), next.removedSince(current));
         try {
-            TextFiles.replace(file, next.text());
+            file.write(next);
         } catch (IOException e) {
             try {
                 storedSettings.undo(undo);
@@ -153,9 +182,31 @@ public final class ConfigurationStore {
                         refused.change().name(),
                         refused.reason());
             }
-            throw new ConfigurationRefused("cannot write " + file + ": " + e.getMessage());
+            throw new ConfigurationRefused("cannot write " + file.path() + ": " + e.getMessage());
         }
+        finish(next, users);
+    }
+
+    /// Applies a version that other nodes have already. It takes effect even if it cannot be stored: the node fetches it again after a restart.
+    void adopt(StoredConfiguration next, UserSources users) throws ConfigurationRefused {
+        check(next, users, User.DEFAULT);
+        var _ = storedSettings.apply(next.setSince(current), next.removedSince(current));
+        try {
+            file.write(next);
+        } catch (IOException e) {
+            LOG.error(
+                    "cannot write the stored configuration file={} reason=\"{}\"",
+                    file.path(),
+                    e.getMessage());
+        }
+        finish(next, users);
+    }
+
+    private void finish(StoredConfiguration next, UserSources users) throws ConfigurationRefused {
+        Map<ConfigItem, String> set = next.setSince(current);
+        List<ConfigItem> removed = next.removedSince(current);
         current = next;
+        stamp = next.stamp();
         applyUsersAndLibraries(users, set, removed);
         LOG.info(
                 "stored configuration changed version={} set={} removed={}",
@@ -169,7 +220,13 @@ public final class ConfigurationStore {
             throws ConfigurationRefused {
         for (ConfigItem item : removed) {
             switch (item.kind()) {
-                case USER -> users.unstore(item.name());
+                case USER -> {
+                    if (current.isDeleted(item)) {
+                        users.delete(item.name());
+                    } else {
+                        users.unstore(item.name());
+                    }
+                }
                 case LIBRARY -> libraries.remove(item.name());
                 case SETTING -> {}
             }

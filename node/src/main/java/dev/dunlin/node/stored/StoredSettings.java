@@ -10,6 +10,7 @@ import dev.dunlin.node.config.Settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Applies the settings of the stored configuration over those that the node was started with.
@@ -33,6 +34,19 @@ final class StoredSettings {
     /// Checks names and values. A part of the node may still refuse the change when it is made.
     void check(Map<ConfigItem, String> set, List<ConfigItem> removed) throws ConfigurationRefused {
         change(settings.copy(), set, removed);
+    }
+
+    /// {@return the values that these settings would have, as CONFIG GET shows them}
+    Map<ConfigItem, String> preview(Map<ConfigItem, String> set, List<ConfigItem> removed)
+            throws ConfigurationRefused {
+        Settings changed = settings.copy();
+        var values = new TreeMap<ConfigItem, String>();
+        for (Settings.Change change : change(changed, set, removed)) {
+            values.put(
+                    new ConfigItem(ConfigItem.Kind.SETTING, change.name()),
+                    new String(changed.text(change.setting()).getBytes(UTF_8), ISO_8859_1));
+        }
+        return values;
     }
 
     /// Makes all changes or none. A removed setting gets the value that the node was started with.

@@ -61,7 +61,9 @@ class FailoverRequestTest {
                         0,
                         0,
                         null,
-                        ClientEndpoints.NONE);
+                        ClientEndpoints.NONE,
+                        null,
+                        0);
         var answer = new CompletableFuture<String>();
         FailoverRequest.send(
                 loop,

@@ -55,7 +55,9 @@ class HandOverTest {
                 1,
                 1,
                 null,
-                ClientEndpoints.NONE);
+                ClientEndpoints.NONE,
+                null,
+                0);
     }
 
     private static NodeView replica(NodeId id, String ip, long offset) {

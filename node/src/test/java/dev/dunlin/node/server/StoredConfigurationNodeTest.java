@@ -105,6 +105,7 @@ class StoredConfigurationNodeTest {
         }
         first.close();
         Files.delete(dir.resolve("a/nodes.conf.stored"));
+        Files.delete(dir.resolve("a/nodes.conf.stored.copy"));
 
         Node again = startPrimary("appendonly", "yes");
 
@@ -209,6 +210,48 @@ class StoredConfigurationNodeTest {
         apply(node, stored.revertedTo(StoredConfiguration.EMPTY));
         assertThat(TestNodes.ask(node, "ACL", "USERS")).isEqualTo("[$app $default]");
         assertThat(TestNodes.ask(node, "AUTH", "app", "own")).isEqualTo("+OK");
+    }
+
+    @Test
+    void givenAUserInTheAclFile_whenItIsDeleted_thenNeitherALoadNorARestartBringsItBack()
+            throws Exception {
+        Path aclFile = Files.writeString(dir.resolve("users.acl"), "");
+        Node node = startPrimary("aclfile", aclFile.toString());
+        TestNodes.ask(node, "ACL", "SETUSER", "app", "on", "nopass");
+        TestNodes.ask(node, "ACL", "SAVE");
+        var deleted = FIRST.next(Map.of(), List.of(APP));
+        assertThat(apply(node, deleted)).isEqualTo("+OK");
+
+        assertThat(TestNodes.ask(node, "ACL", "LOAD")).isEqualTo("+OK");
+        assertThat(TestNodes.ask(node, "ACL", "USERS")).isEqualTo("[$default]");
+        node.close();
+        Node again = startPrimary("aclfile", aclFile.toString());
+        assertThat(TestNodes.ask(again, "ACL", "USERS")).isEqualTo("[$default]");
+
+        assertThat(apply(again, deleted.revertedTo(StoredConfiguration.EMPTY))).isEqualTo("+OK");
+        assertThat(TestNodes.ask(again, "AUTH", "app", "any")).isEqualTo("+OK");
+    }
+
+    @Test
+    void givenAVersion_whenItsValuesAreChecked_thenTheyAreAsTheNodeWouldShowThem()
+            throws Exception {
+        Node node = startPrimary("maxmemory-policy", "volatile-ttl");
+        apply(node, FIRST);
+        var next =
+                FIRST.next(
+                        Map.of(
+                                new ConfigItem(ConfigItem.Kind.SETTING, "maxmemory"),
+                                "1gb",
+                                APP,
+                                "nopass on allkeys"),
+                        List.of(POLICY));
+
+        assertThat(TestNodes.ask(node, "STOREDCONFIG", "CHECK", next.text(), "VALUES"))
+                .contains(
+                        "$setting maxmemory $1073741824",
+                        "$setting maxmemory-policy $volatile-ttl",
+                        "$user app $on nopass sanitize-payload ~* resetchannels -@all");
+        assertHasFirst(node);
     }
 
     @Test

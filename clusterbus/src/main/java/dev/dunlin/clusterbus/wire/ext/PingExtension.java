@@ -10,4 +10,5 @@ public sealed interface PingExtension
                 InternalSecretExt,
                 HistoryExt,
                 LocationExt,
-                EndpointsExt {}
+                EndpointsExt,
+                ConfigurationExt {}

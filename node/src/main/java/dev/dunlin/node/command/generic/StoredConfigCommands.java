@@ -26,6 +26,7 @@ import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.stored.ConfigurationRefused;
 import dev.dunlin.node.stored.ConfigurationStore;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /// STOREDCONFIG, with which a control plane reads and replaces the node's copy of the stored configuration (ADR 38).
@@ -47,7 +48,7 @@ public final class StoredConfigCommands {
         //       name                  arity  handler                               category  flags
         command("storedconfig|apply",  -3,    guarded(StoredConfigCommands::apply), "",       ADMIN, NOSCRIPT, NO_MULTI, STALE)
                 .hiding(Secrets.from(2)).runningScripts(),
-        command("storedconfig|check",   3,    guarded(StoredConfigCommands::check), "",       ADMIN, NOSCRIPT, NO_MULTI, STALE)
+        command("storedconfig|check",  -3,    guarded(StoredConfigCommands::check), "",       ADMIN, NOSCRIPT, NO_MULTI, STALE)
                 .hiding(Secrets.from(2)).runningScripts(),
         command("storedconfig|get",     2,    StoredConfigCommands::get,            "",       ADMIN, NOSCRIPT, LOADING, STALE),
         command("storedconfig|help",    2,    StoredConfigCommands::help,           "",       LOADING, STALE))));
@@ -64,8 +65,26 @@ public final class StoredConfigCommands {
     }
 
     private static void check(CommandContext ctx, Args args, ReplyWriter reply) {
-        requireValid(ctx, store(ctx), parse(args));
-        reply.ok();
+        ConfigurationStore store = store(ctx);
+        boolean values = args.count() == 4 && args.is(3, "values");
+        CommandException.check(args.count() == 3 || values, RespError.SYNTAX);
+        StoredConfiguration next = parse(args);
+        requireValid(ctx, store, next);
+        if (!values) {
+            reply.ok();
+            return;
+        }
+        Map<ConfigItem, String> preview;
+        try {
+            preview = store.preview(next, ctx.access().sources());
+        } catch (ConfigurationRefused e) {
+            throw refusal(String.valueOf(e.getMessage()));
+        }
+        reply.map(preview.size());
+        preview.forEach((item, value) -> {
+            reply.bulk(item.toString().getBytes(ISO_8859_1));
+            reply.bulk(value.getBytes(ISO_8859_1));
+        });
     }
 
     private static void apply(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -135,8 +154,8 @@ public final class StoredConfigCommands {
                 List.of(
                         "GET",
                         "    Return the stored settings, users and function libraries. clusterctl config, user and function change them.",
-                        "CHECK <text>",
-                        "    Check that this node can use a new version.",
+                        "CHECK <text> [VALUES]",
+                        "    Check that this node can use a new version. With VALUES, return the settings and users that it would have.",
                         "APPLY <text> [FORCE]",
                         "    Apply and store a new version. With FORCE, its number need not be higher."));
     }

@@ -221,6 +221,9 @@ public final class ConfigCommands {
                     file,
                     settings,
                     access.sources().hasFile() ? List.of() : access.sources().declarations());
+            if (!access.sources().hasFile()) {
+                access.sources().declared();
+            }
         } catch (IOException e) {
             throw new CommandException(
                     RespError.of("ERR Rewriting config file: " + e.getMessage()));

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.stored;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.node.loop.NodeLoop;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.SimpleChannelInboundHandler;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Sends one STOREDCONFIG command to another member, on a connection of its own.
+///
+/// It logs in and asks for the node's id first, because a node of another cluster may have the address by now.
+///
+/// Thread: the node's loop.
+final class ConfigurationRequest extends SimpleChannelInboundHandler<ByteBuf> {
+    /// Limits the time to connect, and then again the time until the last answer.
+    private static final int TIMEOUT_MS = 5000;
+
+    private static final int LINE_BYTES_MAX = 4096;
+    private static final Pattern BULK = Pattern.compile("\\$\\d{1,9}");
+    private static final List<String> MY_ID = List.of("CLUSTER", "MYID");
+
+    private final NodeId id;
+    private final Consumer<String> onReply;
+    private final Consumer<String> onFailure;
+
+    /// The first is under way. All text has one character for each byte.
+    private final ArrayDeque<List<String>> commands = new ArrayDeque<>();
+
+    private final StringBuilder received = new StringBuilder();
+    private boolean done;
+
+    /// One of the two consumers is called, once.
+    ///
+    /// @param credentials the arguments of AUTH; empty when none are needed
+    /// @param words the arguments of STOREDCONFIG
+    ConfigurationRequest(
+            NodeId id,
+            List<String> credentials,
+            List<String> words,
+            Consumer<String> onReply,
+            Consumer<String> onFailure) {
+        this.id = id;
+        this.onReply = onReply;
+        this.onFailure = onFailure;
+        if (!credentials.isEmpty()) {
+            commands.add(
+                    Stream.concat(Stream.of("AUTH"), credentials.stream())
+                            .map(word -> new String(word.getBytes(UTF_8), ISO_8859_1))
+                            .toList());
+        }
+        commands.add(MY_ID);
+        commands.add(Stream.concat(Stream.of("STOREDCONFIG"), words.stream()).toList());
+    }
+
+    void send(NodeLoop loop, ChannelFactory<Channel> sockets, String ip, int port) {
+        new Bootstrap()
+                .group(loop.eventLoop())
+                .channelFactory(sockets)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, TIMEOUT_MS)
+                .handler(this)
+                .connect(ip, port)
+                .addListener(connected -> {
+                    if (!connected.isSuccess()) {
+                        finish(onFailure, "no connection: " + connected.cause().getMessage());
+                    }
+                });
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        var timeout =
+                context.executor()
+                        .schedule(
+                                () -> {
+                                    finish(onFailure, "no answer");
+                                    context.close();
+                                },
+                                TIMEOUT_MS,
+                                TimeUnit.MILLISECONDS);
+        context.channel().closeFuture().addListener(_ -> timeout.cancel(false));
+        sendFirst(context);
+    }
+
+    private void sendFirst(ChannelHandlerContext context) {
+        List<String> words = commands.element();
+        var text = new StringBuilder().append('*').append(words.size()).append("\r\n");
+        for (String word : words) {
+            text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+        }
+        context.writeAndFlush(Unpooled.copiedBuffer(text, ISO_8859_1));
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+        if (!done) {
+            received.append(bytes.toString(ISO_8859_1));
+            parse(context);
+        }
+        if (done) {
+            context.close();
+        }
+    }
+
+    private void parse(ChannelHandlerContext context) {
+        int end = received.indexOf("\r\n");
+        if (end > LINE_BYTES_MAX
+                || received.length()
+                        > LINE_BYTES_MAX + (end < 0 ? 0 : StoredConfiguration.BYTES_MAX)) {
+            finish(onFailure, "the answer is too long");
+        } else if (end >= 0) {
+            String line = received.substring(0, end);
+            if (BULK.matcher(line).matches()) {
+                int valueEnd = end + 2 + Integer.parseInt(line.substring(1));
+                if (received.length() >= valueEnd + 2) {
+                    answered(context, received.substring(end + 2, valueEnd));
+                }
+            } else if (line.startsWith("+") || isAuthWithoutNeed(line)) {
+                answered(context, line.substring(1));
+            } else {
+                finish(onFailure, line.replaceFirst("^-", ""));
+            }
+        }
+    }
+
+    /// Nodes get `masterauth` before they get `requirepass` when a cluster starts to use a password.
+    private static boolean isAuthWithoutNeed(String line) {
+        return line.contains("without any password configured");
+    }
+
+    private void answered(ChannelHandlerContext context, String reply) {
+        received.setLength(0);
+        if (commands.remove().equals(MY_ID) && !reply.equals(id.value())) {
+            finish(onFailure, "another node is at its address");
+        } else if (commands.isEmpty()) {
+            finish(onReply, reply);
+        } else {
+            sendFirst(context);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        finish(onFailure, "connection closed");
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        finish(onFailure, String.valueOf(cause.getMessage()));
+        context.close();
+    }
+
+    private void finish(Consumer<String> result, String text) {
+        if (!done) {
+            done = true;
+            result.accept(text);
+        }
+    }
+}

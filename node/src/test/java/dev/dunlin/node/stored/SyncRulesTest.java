@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.stored;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dunlin.clusterbus.model.ClientEndpoints;
+import dev.dunlin.clusterbus.model.ClusterHealth;
+import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.ConfigurationStamp;
+import dev.dunlin.clusterbus.model.InSyncView;
+import dev.dunlin.clusterbus.model.MessageCounts;
+import dev.dunlin.clusterbus.model.NodeAddress;
+import dev.dunlin.clusterbus.model.NodeFlags;
+import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.clusterbus.model.NodeView;
+import dev.dunlin.clusterbus.model.SlotOwners;
+import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.clusterbus.model.WriteLeaseView;
+import dev.dunlin.node.stored.SyncRules.State;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class SyncRulesTest {
+    private static final long NOW_MS = 10_000;
+    private static final long NODE_TIMEOUT_MS = 1000;
+    private static final ConfigurationStamp OWN = new ConfigurationStamp(1, 7);
+    private static final ConfigurationStamp NEWER = new ConfigurationStamp(2, 7);
+
+    private final SyncRules rules = new SyncRules();
+    private ClusterHealth.Reason health = ClusterHealth.Reason.OK;
+    private long frozenUntilMs;
+
+    private static NodeView node(
+            int number, int flags, @Nullable ConfigurationStamp stamp, long heardMs, long linkMs) {
+        return new NodeView(
+                Objects.requireNonNull(NodeId.parse(Integer.toString(number).repeat(40))),
+                NodeAddress.of("127.0.0.1", 7000 + number, 17000 + number),
+                null,
+                null,
+                NodeFlags.of(NodeFlags.PRIMARY | flags),
+                null,
+                0,
+                0,
+                1,
+                SlotSet.of(number),
+                0,
+                0,
+                linkMs,
+                linkMs,
+                null,
+                ClientEndpoints.NONE,
+                stamp,
+                heardMs);
+    }
+
+    private static NodeView heard(int number, ConfigurationStamp stamp) {
+        return node(number, 0, stamp, NOW_MS, 1);
+    }
+
+    private static NodeView unheard(int number, int flags) {
+        return node(number, flags, null, 0, 0);
+    }
+
+    private State observe(NodeView... others) {
+        NodeView me = unheard(0, NodeFlags.MYSELF);
+        var nodes = new TreeMap<>(Map.of(me.id(), me));
+        List.of(others).forEach(node -> nodes.put(node.id(), node));
+        var view =
+                new ClusterView(
+                        NOW_MS,
+                        me.id(),
+                        nodes,
+                        SlotOwners.NONE,
+                        Map.of(),
+                        Map.of(),
+                        new ClusterHealth(health, 0, 0, 0, 0, 0),
+                        1,
+                        WriteLeaseView.NONE,
+                        0,
+                        MessageCounts.ZERO,
+                        InSyncView.ASYNC);
+        return rules.observe(view, OWN, frozenUntilMs, NODE_TIMEOUT_MS);
+    }
+
+    @Test
+    void givenAStart_whenAMajorityHasBeenHeard_thenTheVersionIsCurrent() {
+        assertThat(observe(heard(1, OWN), unheard(2, 0), unheard(3, 0), unheard(4, 0)))
+                .isEqualTo(State.UNCONFIRMED);
+        assertThat(observe(heard(1, OWN), heard(2, OWN), unheard(3, 0), unheard(4, 0)))
+                .isEqualTo(State.CURRENT);
+    }
+
+    @Test
+    void givenAStartWhileAllOthersStayDown_whenTheClusterWorksWithoutThem_thenItIsCurrent() {
+        health = ClusterHealth.Reason.MINORITY;
+        assertThat(observe(unheard(1, NodeFlags.PFAIL))).isEqualTo(State.UNCONFIRMED);
+
+        health = ClusterHealth.Reason.OK;
+        assertThat(observe(unheard(1, NodeFlags.PFAIL))).isEqualTo(State.CURRENT);
+    }
+
+    @Test
+    void givenAMemberThatIsAhead_whenItStaysDown_thenItDoesNotStopThisNode() {
+        assertThat(observe(heard(1, OWN), heard(2, NEWER))).isEqualTo(State.BEHIND);
+        assertThat(rules.nextSource()).isEqualTo(heard(2, NEWER));
+
+        assertThat(observe(heard(1, OWN), node(2, NodeFlags.FAIL, NEWER, 1, 0)))
+                .isEqualTo(State.CURRENT);
+    }
+
+    @Test
+    void givenAFreeze_whenNoHeartbeatHasArrivedSince_thenTheVersionIsUnconfirmed() {
+        assertThat(observe(heard(1, OWN))).isEqualTo(State.CURRENT);
+        frozenUntilMs = NOW_MS;
+
+        assertThat(observe(heard(1, OWN))).isEqualTo(State.UNCONFIRMED);
+        assertThat(observe(node(1, 0, OWN, NOW_MS + 1, 1))).isEqualTo(State.CURRENT);
+    }
+
+    @Test
+    void givenAMemberOfAnOlderRelease_whenItsLinkIsNew_thenItIsAskedOnceAndGetsWhatItLacks() {
+        NodeView older = heard(1, ConfigurationStamp.UNANNOUNCED);
+        assertThat(observe(older)).isEqualTo(State.UNCONFIRMED);
+        assertThat(rules.nextSource()).isEqualTo(older);
+        var own = StoredConfiguration.EMPTY.next(Map.of(), List.of());
+        assertThat(rules.mustSend(own, StoredConfiguration.EMPTY, older)).isTrue();
+
+        rules.asked(older);
+        assertThat(observe(older)).isEqualTo(State.CURRENT);
+        assertThat(rules.nextSource()).isNull();
+
+        NodeView back = node(1, 0, ConfigurationStamp.UNANNOUNCED, NOW_MS, 2);
+        assertThat(observe(back)).isEqualTo(State.CURRENT);
+        assertThat(rules.nextSource()).isEqualTo(back);
+    }
+}
