@@ -4,10 +4,12 @@ package dev.dunlin.controlplane.configuration;
 import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.StoredConfiguration;
 import dev.dunlin.controlplane.topology.HostPort;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -19,11 +21,105 @@ public record ClusterConfiguration(
         StoredConfiguration stored,
         Map<HostPort, NodeConfiguration> nodes,
         Set<HostPort> primaries) {
+    /// Leaves out deleted users where an older release still lists them, off and without rights.
+    public ClusterConfiguration {
+        var shown = new TreeMap<HostPort, NodeConfiguration>();
+        List<ConfigItem> deleted = stored.deletedUsers();
+        nodes.forEach((address, node) -> {
+            var values = new TreeMap<>(node.values());
+            for (ConfigItem user : deleted) {
+                values.computeIfPresent(
+                        user, (_, rules) -> UserRules.isReset(rules) ? null : rules);
+            }
+            shown.put(address, new NodeConfiguration(values, node.unreadable()));
+        });
+        nodes = shown;
+    }
+
+    /// {@return what the nodes would have with `next`} A removed setting is left out where a node has not said what it would be.
+    ///
+    /// @param previews what nodes have said about `next`
+    public ClusterConfiguration with(
+            StoredConfiguration next, Map<HostPort, Map<ConfigItem, String>> previews) {
+        var after = new TreeMap<HostPort, NodeConfiguration>();
+        List<ConfigItem> changed = next.changedSince(stored);
+        nodes.forEach((address, node) -> {
+            var values = new TreeMap<>(node.values());
+            Map<ConfigItem, String> preview = previews.getOrDefault(address, Map.of());
+            for (ConfigItem item : changed) {
+                values.compute(
+                        item,
+                        (_, _) ->
+                                Optional.ofNullable(preview.get(item))
+                                        .or(() -> next.value(item))
+                                        .orElse(null));
+            }
+            after.put(address, new NodeConfiguration(values, node.unreadable()));
+        });
+        return new ClusterConfiguration(next, after, primaries);
+    }
+
+    /// {@return what the nodes have now of the items that `next` stores for the first time, so that a rollback can restore it}
+    ///
+    /// A setting that differs between nodes is left out. Of a user or a library, the most common variant counts.
+    public StoredConfiguration unstored(StoredConfiguration next) {
+        var values = new TreeMap<ConfigItem, String>();
+        for (ConfigItem item : next.entries().keySet()) {
+            List<Drift.Variant> variants =
+                    stored.entries().containsKey(item) ? List.of() : variants(item);
+            if (item.kind() != ConfigItem.Kind.SETTING || variants.size() == 1) {
+                variants.stream()
+                        .flatMap(variant -> Stream.ofNullable(variant.value()))
+                        .findFirst()
+                        .ifPresent(value -> values.put(item, value));
+            }
+        }
+        return StoredConfiguration.EMPTY.next(values, List.of());
+    }
+
+    /// {@return the value that a node has; empty if it lacks the item or does not show it}
+    public Optional<String> valueOn(HostPort node, ConfigItem item) {
+        return Optional.ofNullable(nodes.get(node)).map(own -> own.values().get(item));
+    }
+
+    /// {@return whether all nodes have this value, or all lack the item}
+    public boolean allHave(ConfigItem item, Optional<String> value) {
+        return nodes.keySet().stream()
+                .filter(node -> item.kind() != ConfigItem.Kind.LIBRARY || primaries.contains(node))
+                .allMatch(node -> valueOn(node, item).equals(value));
+    }
+
+    /// {@return whether any node has the item}
+    public boolean exists(ConfigItem item) {
+        return variants(item).stream().anyMatch(variant -> variant.value() != null);
+    }
+
+    /// {@return the nodes that have another value than the stored one, or have a deleted user}
+    ///
+    /// @param previews the stored values as each node would show them. Without one, only the existence of a user is compared
+    public List<HostPort> differing(
+            ConfigItem item, Map<HostPort, Map<ConfigItem, String>> previews) {
+        var differing = new ArrayList<HostPort>();
+        for (Drift.Variant variant : variants(item)) {
+            for (HostPort node : variant.nodes()) {
+                String wanted =
+                        item.kind() == ConfigItem.Kind.LIBRARY
+                                ? stored.value(item).orElse(null)
+                                : previews.getOrDefault(node, Map.of()).get(item);
+                if (stored.isDeleted(item) != (variant.value() == null)
+                        || (wanted != null && !wanted.equals(variant.value()))) {
+                    differing.add(node);
+                }
+            }
+        }
+        return differing;
+    }
+
     /// {@return the items whose names match one of the patterns, in which `*` stands for any text}
     ///
     /// Without patterns these are all users and libraries, and the settings that are stored or differ between nodes.
     public List<ConfigItem> items(Set<ConfigItem.Kind> kinds, List<String> patterns) {
-        var items = new TreeSet<>(stored.entries().keySet());
+        var items = new TreeSet<>(stored.values().keySet());
         Drift.find(nodes, primaries).forEach(drift -> items.add(drift.item()));
         nodes.values()
                 .forEach(node ->

@@ -7,12 +7,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.StoredConfiguration;
 import dev.dunlin.controlplane.topology.Sha256;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Shows the values of items to people, without password hashes and code.
 public final class ItemText {
-    private static final Pattern HASH = Pattern.compile("(?<=^| )#\\S+");
+    private static final Pattern HASH = Pattern.compile("(?<=^| )[#><!]\\S+");
+    private static final int VARIANTS_MAX = 3;
 
     private ItemText() {}
 
@@ -38,16 +44,75 @@ public final class ItemText {
         };
     }
 
-    /// {@return what `next` changes, in words}
-    public static String changes(StoredConfiguration before, StoredConfiguration next) {
+    /// {@return the new and the old value of each item that changes, in words}
+    public static String changes(ClusterConfiguration now, ClusterConfiguration after) {
         var words = new StringJoiner("; ");
-        next.setSince(before)
-                .forEach((item, value) ->
-                        words.add(
-                                text(item.toString())
-                                        + " = "
-                                        + (value.isEmpty() ? "\"\"" : shown(item.kind(), value))));
-        next.removedSince(before).forEach(item -> words.add(text(item.toString()) + " removed"));
+        StoredConfiguration next = after.stored();
+        for (ConfigItem item : next.changedSince(now.stored())) {
+            words.add(text(item.toString()) + newValue(item, after) + oldValue(item, now, after));
+        }
         return words.length() == 0 ? "no item changes" : words.toString();
+    }
+
+    private static String newValue(ConfigItem item, ClusterConfiguration after) {
+        Optional<String> stored = after.stored().value(item);
+        if (stored.isPresent()) {
+            return " = " + quoted(item, stored.get());
+        }
+        if (after.exists(item)) {
+            return " removed, so each node uses its own: " + values(item, after);
+        }
+        return item.kind() == ConfigItem.Kind.SETTING
+                ? " removed, so each node uses its own"
+                : " removed";
+    }
+
+    private static String oldValue(
+            ConfigItem item, ClusterConfiguration now, ClusterConfiguration after) {
+        if (now.variants(item).isEmpty()) {
+            return now.stored()
+                    .value(item)
+                    .map(value -> " (was " + quoted(item, value) + ")")
+                    .orElse("");
+        }
+        if (now.variants(item).equals(after.variants(item))) {
+            return " (as it is now)";
+        }
+        if (!now.exists(item)) {
+            return " (creates it)";
+        }
+        boolean newPasswords =
+                item.kind() == ConfigItem.Kind.USER
+                        && after.exists(item)
+                        && !passwords(item, now).equals(passwords(item, after));
+        return " (was " + values(item, now) + (newPasswords ? ", with other passwords)" : ")");
+    }
+
+    private static Set<String> passwords(ConfigItem user, ClusterConfiguration configuration) {
+        return configuration.variants(user).stream()
+                .flatMap(variant -> Stream.ofNullable(variant.value()))
+                .flatMap(rules -> UserRules.passwords(rules).stream())
+                .collect(Collectors.toSet());
+    }
+
+    private static String values(ConfigItem item, ClusterConfiguration configuration) {
+        List<Drift.Variant> variants = configuration.variants(item);
+        var words = new StringJoiner(", ");
+        for (Drift.Variant variant : variants.stream().limit(VARIANTS_MAX).toList()) {
+            String value = variant.value();
+            words.add(
+                    (value == null ? "missing" : quoted(item, value))
+                            + (variants.size() == 1 ? "" : " on " + nodes(variant.nodes())));
+        }
+        return words + (variants.size() > VARIANTS_MAX ? ", and other values" : "");
+    }
+
+    private static String quoted(ConfigItem item, String value) {
+        return value.isEmpty() ? "\"\"" : shown(item.kind(), value);
+    }
+
+    /// {@return the first of these nodes, and how many more there are}
+    public static String nodes(List<?> nodes) {
+        return nodes.getFirst() + (nodes.size() == 1 ? "" : " and " + (nodes.size() - 1) + " more");
     }
 }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.configuration;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -61,6 +63,61 @@ public final class UserRules {
         List<String> words = words(rules);
         return !words.contains("off")
                 && words.stream().noneMatch(rule -> rule.matches("(?i)#.*|nopass"));
+    }
+
+    static boolean isOff(String rules) {
+        return words(rules).stream().anyMatch("off"::equalsIgnoreCase);
+    }
+
+    /// {@return whether these are the rules that `reset` leaves}
+    static boolean isReset(String rules) {
+        return isOff(rules) && passwords(rules).isEmpty() && !grantsCommands(rules);
+    }
+
+    static boolean grantsCommands(String rules) {
+        return rights(rules).stream().anyMatch(rule -> rule.startsWith("+"));
+    }
+
+    /// {@return the hashes, or `nopass`}
+    static Set<String> passwords(String rules) {
+        return words(rules).stream()
+                .filter(rule -> Part.of(rule) == Part.PASSWORDS)
+                .collect(Collectors.toSet());
+    }
+
+    /// {@return the rules of `before` that allow something and that `after` lacks, and the rules with which `after` forbids more}
+    ///
+    /// It compares words, as nodes print them. So it may name a command that a new category still allows.
+    static List<String> narrowed(String before, String after) {
+        List<String> old = rights(before);
+        List<String> now = rights(after);
+        var lost = new ArrayList<String>();
+        for (String rule : old) {
+            String all =
+                    switch (rule.charAt(0)) {
+                        case '+' -> "+@all";
+                        case '~', '%' -> "~*";
+                        case '&' -> "&*";
+                        default -> "";
+                    };
+            if (!all.isEmpty() && !now.contains(rule) && !now.contains(all)) {
+                lost.add("without " + rule);
+            }
+        }
+        for (String rule : now) {
+            if (rule.matches("-(?!@all$).*|db=.*|resetdbs")
+                    && !old.contains(rule)
+                    && grantsCommands(before)) {
+                lost.add("with " + rule);
+            }
+        }
+        return lost;
+    }
+
+    private static List<String> rights(String rules) {
+        return words(rules.replaceAll("(^| )\\(|\\)( |$)", " ")).stream()
+                .filter(rule -> Part.of(rule) == Part.RIGHTS)
+                .toList();
     }
 
     private static List<String> words(String rules) {

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
-import dev.dunlin.controlplane.health.ConfigurationChecks;
 import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.v1.CheckServiceGrpc;
 import dev.dunlin.controlplane.v1.RunCheckRequest;
 import dev.dunlin.controlplane.v1.RunCheckResponse;
 import dev.dunlin.controlplane.workflow.Changes;
+import dev.dunlin.controlplane.workflow.ConfigurationChanges;
 import dev.dunlin.controlplane.workflow.WorkflowRunner;
 import io.grpc.stub.StreamObserver;
-import java.util.stream.Stream;
 
 /// `CheckService` of the API.
 public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
@@ -34,11 +33,8 @@ public final class CheckService extends CheckServiceGrpc.CheckServiceImplBase {
                     DurabilityMapper.of(snapshot).ifPresent(response::setDurability);
                     HealthChecks.run(snapshot, !runner.running().isEmpty())
                             .forEach(finding -> response.addFindings(ProtoMapper.finding(finding)));
-                    var configurations = changes.configurations(snapshot);
-                    Stream.concat(
-                                    ConfigurationChecks.run(snapshot.topology(), configurations)
-                                            .stream(),
-                                    ConfigurationChecks.unread(snapshot, configurations).stream())
+                    new ConfigurationChanges(changes)
+                            .findings(snapshot)
                             .forEach(finding -> response.addFindings(ProtoMapper.finding(finding)));
                     return response.build();
                 });

@@ -2,22 +2,21 @@
 package dev.dunlin.controlplane.health;
 
 import dev.dunlin.clusterbus.model.ConfigItem;
+import dev.dunlin.controlplane.configuration.ClusterConfiguration;
 import dev.dunlin.controlplane.configuration.Drift;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.topology.HostPort;
-import dev.dunlin.controlplane.topology.Topology;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Reports settings, users and function libraries that differ between nodes. It shows no rules of users and no code.
+/// Reports settings, users and function libraries that differ between nodes, or from the stored values. It shows no rules of users and no code.
 public final class ConfigurationChecks {
     /// They need three more commands on each node, so only `clusterctl check` runs them.
     public static final Set<Finding.Check> CHECKS =
@@ -28,12 +27,35 @@ public final class ConfigurationChecks {
     private ConfigurationChecks() {}
 
     /// {@return the findings, the worst first}
-    public static List<Finding> run(Topology topology, Map<HostPort, NodeConfiguration> nodes) {
-        var primaries = new HashSet<HostPort>();
-        topology.primaries()
-                .forEach(node -> Optional.ofNullable(node.address()).ifPresent(primaries::add));
+    ///
+    /// @param previews the stored values as each node would show them
+    public static List<Finding> run(
+            ClusterConfiguration now, Map<HostPort, Map<ConfigItem, String>> previews) {
+        Map<HostPort, NodeConfiguration> nodes = now.nodes();
         var findings = new ArrayList<Finding>();
-        for (Drift drift : Drift.find(nodes, primaries)) {
+        var reported = new HashSet<ConfigItem>();
+        for (ConfigItem item : now.stored().entries().keySet()) {
+            List<HostPort> differing = now.differing(item, previews);
+            if (!differing.isEmpty()) {
+                reported.add(item);
+                findings.add(
+                        new Finding(
+                                Finding.Check.CONFIGURATION_DRIFT,
+                                Finding.Severity.WARN,
+                                item.toString(),
+                                (now.stored().isDeleted(item)
+                                                ? "it was deleted, but exists on "
+                                                : "it is not as stored on ")
+                                        + names(differing)
+                                        + ": "
+                                        + evidence(new Drift(item, now.variants(item))),
+                                "clusterctl config sync"));
+            }
+        }
+        for (Drift drift : Drift.find(nodes, now.primaries())) {
+            if (reported.contains(drift.item())) {
+                continue;
+            }
             findings.add(
                     new Finding(
                             Finding.Check.CONFIGURATION_DRIFT,
@@ -97,6 +119,16 @@ public final class ConfigurationChecks {
                             : "clusterctl user set NAME [RULES...]";
             case LIBRARY -> "clusterctl function set FILE";
         };
+    }
+
+    /// {@return the finding that nodes were not compared with the stored values}
+    public static Finding storedUnread(String reason) {
+        return new Finding(
+                Finding.Check.CONFIGURATION_UNKNOWN,
+                Finding.Severity.INFO,
+                "cluster",
+                "not compared, because it could not be read: the stored configuration of " + reason,
+                "give the control plane's user the rights that docs/control-plane.md lists");
     }
 
     /// {@return a finding if members that have answered the snapshot are missing in `nodes`}

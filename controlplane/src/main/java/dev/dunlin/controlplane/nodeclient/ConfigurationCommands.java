@@ -81,12 +81,14 @@ public record ConfigurationCommands(NodeClient client) {
                 throw new NodeException(
                         node, NodeException.Reason.MALFORMED, "ACL LIST has a line without rules");
             }
-            // This flag is the default, but Redis 7.0 prints it only after the rule `reset`.
-            users.put(
-                    words[1],
-                    (words[2] + " ").replace(" sanitize-payload ", " ").replaceFirst(" $", ""));
+            users.put(words[1], comparable(words[2]));
         }
         return users;
+    }
+
+    /// The flag `sanitize-payload` is the default, but Redis 7.0 prints it only after the rule `reset`.
+    private static String comparable(String rules) {
+        return (rules + " ").replace(" sanitize-payload ", " ").replaceFirst(" $", "");
     }
 
     private Map<String, String> libraries(HostPort node) throws NodeException {
@@ -127,8 +129,32 @@ public record ConfigurationCommands(NodeClient client) {
     }
 
     /// Throws unless the node would accept this version.
-    public void check(HostPort node, StoredConfiguration next) throws NodeException {
-        Reply _ = client.ask(node, "STOREDCONFIG", "CHECK", next.text());
+    ///
+    /// @return the settings and users of `next` and those that it removes, as the node would show them; nothing from an older release
+    public Map<ConfigItem, String> check(HostPort node, StoredConfiguration next)
+            throws NodeException {
+        Reply reply;
+        try {
+            reply = client.ask(node, "STOREDCONFIG", "CHECK", next.text(), "VALUES");
+        } catch (NodeException e) {
+            if (!e.text().contains("wrong number of arguments")) {
+                throw e;
+            }
+            reply = client.ask(node, "STOREDCONFIG", "CHECK", next.text());
+        }
+        var values = new TreeMap<ConfigItem, String>();
+        reply.fields()
+                .forEach((key, value) -> {
+                    String name = key.substring(key.indexOf(' ') + 1);
+                    if (key.startsWith("user ")) {
+                        values.put(
+                                new ConfigItem(ConfigItem.Kind.USER, name),
+                                comparable(value.string()));
+                    } else {
+                        values.put(new ConfigItem(ConfigItem.Kind.SETTING, name), value.string());
+                    }
+                });
+        return values;
     }
 
     /// Stores and applies a version. The node refuses it if it has another one that is not older.

@@ -437,8 +437,10 @@ public final class Changes {
                     }
                 }
             }
-            runner.requireIdle();
-            if (plan.kind() != Plan.Kind.CREATE_CLUSTER) {
+            runner.requireRoomFor(plan.kind());
+            // A change of the configuration checks its own preconditions when it runs.
+            if (plan.kind() != Plan.Kind.CREATE_CLUSTER
+                    && plan.kind() != Plan.Kind.CHANGE_CONFIGURATION) {
                 requireFingerprint(plan.fingerprint());
             }
             return runner.start(plan, order);

@@ -3,27 +3,27 @@ package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.controlplane.configuration.ChangeWarnings;
 import dev.dunlin.controlplane.configuration.ClusterConfiguration;
 import dev.dunlin.controlplane.configuration.ItemText;
+import dev.dunlin.controlplane.configuration.NodeUsage;
 import dev.dunlin.controlplane.configuration.SharedSettings;
 import dev.dunlin.controlplane.configuration.UserRules;
+import dev.dunlin.controlplane.health.ConfigurationChecks;
+import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ConfigurationCommands;
 import dev.dunlin.controlplane.nodeclient.Info;
 import dev.dunlin.controlplane.nodeclient.NodeException;
-import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.nodeclient.NodeMemory;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -38,8 +38,6 @@ public final class ConfigurationChanges {
     /// How many changes the history keeps.
     private static final int HISTORY_MAX = 100;
 
-    private static final ConfigItem APPEND_ONLY =
-            new ConfigItem(ConfigItem.Kind.SETTING, "appendonly");
     private static final Pattern LIBRARY_NAME = Pattern.compile("#![^\\n]*?[ \\t]name=(\\S+)");
 
     /// A change that was started.
@@ -63,27 +61,48 @@ public final class ConfigurationChanges {
 
     /// {@return what is stored, and what the members that answer have now}
     public ClusterConfiguration read(ClusterSnapshot snapshot) throws Refused {
+        return read(snapshot, newest(snapshot));
+    }
+
+    private ClusterConfiguration read(ClusterSnapshot snapshot, StoredConfiguration stored) {
         return new ClusterConfiguration(
-                newest(snapshot),
+                stored,
                 changes.configurations(snapshot),
                 Set.copyOf(snapshot.answering(ClusterNode::isPrimary)));
     }
 
     /// {@return the newest version on any member}
     StoredConfiguration newest(ClusterSnapshot snapshot) throws Refused {
-        Optional<ClusterNode> node =
-                snapshot.topology().nodes().stream()
-                        .filter(each -> Info.configurationVersion(snapshot.infoOf(each)) > 0)
-                        .max(
-                                Comparator.comparingLong(
-                                        each -> Info.configurationVersion(snapshot.infoOf(each))));
         try {
-            return node.isEmpty()
-                    ? StoredConfiguration.EMPTY
-                    : commands.stored(Objects.requireNonNull(node.get().address()));
+            return preconditions(snapshot).newest();
         } catch (NodeException e) {
-            throw refusal(e);
+            throw ConfigurationPreconditions.refusal(e);
         }
+    }
+
+    private ConfigurationPreconditions preconditions(ClusterSnapshot snapshot) {
+        return new ConfigurationPreconditions(commands, changes.known().round(), snapshot);
+    }
+
+    /// {@return what the nodes have that differs between them, or from the stored values}
+    public List<Finding> findings(ClusterSnapshot snapshot) {
+        ConfigurationPreconditions asking = preconditions(snapshot);
+        var findings = new ArrayList<Finding>();
+        StoredConfiguration stored = StoredConfiguration.EMPTY;
+        try {
+            stored = asking.newest();
+        } catch (NodeException e) {
+            findings.add(ConfigurationChecks.storedUnread(e.text()));
+        }
+        ClusterConfiguration now = read(snapshot, stored);
+        findings.addAll(
+                ConfigurationChecks.run(
+                        now,
+                        stored.version() == 0
+                                ? Map.of()
+                                : asking.previews(stored, new TreeMap<>())));
+        findings.addAll(ConfigurationChecks.unread(snapshot, now.nodes()));
+        return findings;
     }
 
     /// {@return the code of a library}
@@ -144,7 +163,7 @@ public final class ConfigurationChanges {
         return plan(now -> now.stored().next(items, List.of()));
     }
 
-    /// See [UserRules#combine].
+    /// See [UserRules#combine]. A deleted user does not get its passwords back from a node that still has it.
     public Plan setUser(String name, List<String> rules) throws Refused {
         var user = new ConfigItem(ConfigItem.Kind.USER, name);
         return plan(now ->
@@ -154,6 +173,8 @@ public final class ConfigurationChanges {
                                         user,
                                         UserRules.combine(
                                                 UserRules.isComplete(rules)
+                                                                || (now.stored().isDeleted(user)
+                                                                        && !rules.isEmpty())
                                                         ? ""
                                                         : now.value(user).orElse(""),
                                                 rules)),
@@ -189,6 +210,7 @@ public final class ConfigurationChanges {
                                 List.of()));
     }
 
+    /// Plans to remove stored items. A user is deleted even if it is not stored.
     public Plan remove(ConfigItem.Kind kind, List<String> names) throws Refused {
         List<ConfigItem> items =
                 names.stream()
@@ -201,14 +223,14 @@ public final class ConfigurationChanges {
                         .toList();
         return plan(now -> {
             for (ConfigItem item : items) {
-                if (now.stored().value(item).isEmpty()) {
+                if (now.stored().value(item).isEmpty()
+                        && !(kind == ConfigItem.Kind.USER && now.exists(item))) {
                     throw new Refused(
                             Refused.Code.NOT_FOUND,
                             "the " + ItemText.text(item.toString()) + " is not stored",
                             switch (kind) {
                                 case SETTING -> "clusterctl config get";
-                                case USER ->
-                                        "clusterctl call ACL DELUSER NAME (and remove it from the nodes' own files)";
+                                case USER -> "clusterctl user get";
                                 case LIBRARY -> "clusterctl call --primaries FUNCTION DELETE NAME";
                             });
                 }
@@ -219,59 +241,45 @@ public final class ConfigurationChanges {
 
     /// Plans to set every stored item again on every node.
     public Plan sync() throws Refused {
-        return plan(now -> now.stored().next(now.stored().values(), List.of()));
+        return plan(now -> now.stored().next(now.stored().values(), now.stored().deletedUsers()));
     }
 
     /// Plans to give the items of these kinds the values of an earlier version.
     ///
     /// @param version null for the version before their latest change
     public Plan rollBack(Set<ConfigItem.Kind> kinds, @Nullable Long version) throws Refused {
-        StoredConfiguration earlier = earlier(kinds, version);
-        return plan(now -> {
-            StoredConfiguration reverted = now.stored().revertedTo(earlier);
-            var set = new TreeMap<>(reverted.setSince(now.stored()));
-            set.keySet().removeIf(item -> !kinds.contains(item.kind()));
-            return now.stored()
-                    .next(
-                            set,
-                            reverted.removedSince(now.stored()).stream()
-                                    .filter(item -> kinds.contains(item.kind()))
-                                    .toList());
-        });
+        ClusterSnapshot snapshot = snapshotToChange();
+        ConfigurationPreconditions asking = preconditions(snapshot);
+        return plan(
+                snapshot,
+                now -> {
+                    var rollback =
+                            new ConfigurationRollback(
+                                    files,
+                                    started().stream().map(Version::step).toList(),
+                                    now.stored(),
+                                    kinds,
+                                    version);
+                    StoredConfiguration own = rollback.withOwnValues();
+                    var previews = asking.previews(own, new TreeMap<>());
+                    ClusterConfiguration after = now.with(own, previews);
+                    boolean allAnswer = asking.away(previews.keySet()).isEmpty();
+                    return rollback.next((item, value) -> allAnswer && after.allHave(item, value));
+                });
     }
 
-    private StoredConfiguration earlier(Set<ConfigItem.Kind> kinds, @Nullable Long version)
-            throws Refused {
-        if (version != null && version == 0) {
-            return StoredConfiguration.EMPTY;
-        }
-        for (Version known :
-                history(version == null ? kinds : EnumSet.allOf(ConfigItem.Kind.class))) {
-            Step.StoreConfiguration step = known.step();
-            if (version == null || version == step.version() || version == step.version() - 1) {
-                try {
-                    return files.read(
-                            version != null && version == step.version()
-                                    ? step.digest()
-                                    : step.previousDigest());
-                } catch (IOException e) {
-                    throw new Refused(
-                            Refused.Code.PRECONDITION,
-                            "that version cannot be read: " + e,
-                            "clusterctl config history");
-                }
-            }
-        }
-        throw new Refused(
-                Refused.Code.NOT_FOUND,
-                "the history of this control plane has no "
-                        + (version == null ? "such change" : "version " + version),
-                "clusterctl config history --all");
+    private ClusterSnapshot snapshotToChange() throws Refused {
+        changes.runner().requireRoomFor(Plan.Kind.CHANGE_CONFIGURATION);
+        return changes.snapshot();
     }
 
     private Plan plan(Edit edit) throws Refused {
-        ClusterSnapshot snapshot = changes.settled();
-        List<HostPort> nodes = requireAllCanStore(snapshot);
+        return plan(snapshotToChange(), edit);
+    }
+
+    private Plan plan(ClusterSnapshot snapshot, Edit edit) throws Refused {
+        ConfigurationPreconditions preconditions = preconditions(snapshot);
+        preconditions.requireAllCanStore();
         ClusterConfiguration now = read(snapshot);
         StoredConfiguration next;
         try {
@@ -282,32 +290,25 @@ public final class ConfigurationChanges {
                     String.valueOf(e.getMessage()),
                     "clusterctl user --help (or config, function)");
         }
-        Map<ConfigItem, String> set = next.setSince(now.stored());
-        List<ConfigItem.Kind> kinds =
-                Stream.concat(set.keySet().stream(), next.removedSince(now.stored()).stream())
-                        .map(ConfigItem::kind)
-                        .distinct()
-                        .toList();
-        boolean allHaveIt =
-                snapshot.topology().nodes().stream()
-                        .allMatch(node ->
-                                Info.configurationVersion(snapshot.infoOf(node))
-                                        == now.stored().version());
+        List<HostPort> outdated =
+                snapshot.answering(node ->
+                        Info.configurationVersion(snapshot.infoOf(node)) != now.stored().version());
         var steps = new ArrayList<Step>();
-        if (!kinds.isEmpty() || !allHaveIt) {
-            requireAccepted(snapshot, nodes, next);
-            steps.add(step(now.stored(), next, kinds));
+        var warnings = new ArrayList<String>();
+        if (!next.changedSince(now.stored()).isEmpty() || !outdated.isEmpty()) {
+            var previews = preconditions.require(now.stored(), next);
+            ClusterConfiguration after = now.with(next, previews);
+            steps.add(step(now, after));
+            warnings.addAll(new ChangeWarnings(usage(snapshot), now, after).all());
+            List<String> away =
+                    preconditions.away(previews.keySet()).stream().map(ClusterNode::name).toList();
+            if (!away.isEmpty()) {
+                warnings.add(
+                        "no answer from "
+                                + ItemText.nodes(away)
+                                + "; a node that returns fetches this version before it serves, unless it runs an older release");
+            }
         }
-        List<String> warnings =
-                set.entrySet().stream()
-                        .filter(item ->
-                                item.getKey().kind() == ConfigItem.Kind.USER
-                                        && UserRules.lacksPassword(item.getValue()))
-                        .map(item ->
-                                "the "
-                                        + ItemText.text(item.getKey().toString())
-                                        + " has no password, so it can log in only with a certificate")
-                        .toList();
         return changes.keep(
                 Plan.of(
                         Plan.Kind.CHANGE_CONFIGURATION,
@@ -318,91 +319,44 @@ public final class ConfigurationChanges {
                         0));
     }
 
-    private static List<HostPort> requireAllCanStore(ClusterSnapshot snapshot) throws Refused {
+    private static Map<HostPort, NodeUsage> usage(ClusterSnapshot snapshot) {
+        var usage = new TreeMap<HostPort, NodeUsage>();
         for (ClusterNode node : snapshot.topology().nodes()) {
-            if (snapshot.answerOf(node).isEmpty()) {
-                throw new Refused(
-                        Refused.Code.PRECONDITION,
-                        node.name()
-                                + " does not answer, and could later be elected without this change",
-                        "start it again, or clusterctl remove-node " + node.name());
-            }
-            if (Info.configurationVersion(snapshot.infoOf(node)) < 0) {
-                throw new Refused(
-                        Refused.Code.PRECONDITION,
-                        node.name()
-                                + " is a redis-server or an older Dunlin, which cannot store the configuration",
-                        "upgrade that node, or use clusterctl call");
+            Map<String, String> info = snapshot.infoOf(node);
+            if (node.address() != null) {
+                usage.put(
+                        node.address(),
+                        new NodeUsage(
+                                NodeMemory.of(info).usedBytes(),
+                                Info.number(info, "connected_clients", 0),
+                                Info.number(info, "connected_slaves", 0),
+                                !node.slots().isEmpty()));
             }
         }
-        return snapshot.answering(_ -> true);
+        return usage;
     }
 
-    private void requireAccepted(
-            ClusterSnapshot snapshot, List<HostPort> nodes, StoredConfiguration next)
-            throws Refused {
-        if (next.text().length() > StoredConfiguration.BYTES_MAX) {
-            throw new Refused(
-                    Refused.Code.INVALID,
-                    "the stored configuration would be larger than "
-                            + (StoredConfiguration.BYTES_MAX >> 20)
-                            + " MiB",
-                    "clusterctl call --primaries --stdin FUNCTION LOAD REPLACE <FILE (for a large library)");
-        }
-        if (ShardDurability.anyHasRecord(snapshot)
-                && next.value(APPEND_ONLY).filter("no"::equalsIgnoreCase).isPresent()) {
-            throw new Refused(
-                    Refused.Code.PRECONDITION,
-                    "lossless mode needs appendonly yes",
-                    "clusterctl durability async");
-        }
-        for (Optional<NodeException> failure :
-                changes.known().round().ask(nodes, node -> check(node, next)).values()) {
-            if (failure.isPresent()) {
-                throw refusal(failure.get());
-            }
-        }
-    }
-
-    private Optional<NodeException> check(HostPort node, StoredConfiguration next) {
-        try {
-            commands.check(node, next);
-            return Optional.empty();
-        } catch (NodeException e) {
-            return Optional.of(e);
-        }
-    }
-
-    private static Refused refusal(NodeException e) {
-        if (e.reason() == NodeException.Reason.DENIED) {
-            return Changes.denied(e);
-        }
-        return e.isTransient()
-                ? new Refused(
-                        Refused.Code.UNREACHABLE, "no answer from " + e.text(), "clusterctl check")
-                : new Refused(
-                        Refused.Code.INVALID,
-                        "refused by " + e.text().replaceFirst(": ERR ", ": "),
-                        "correct it and run the command again");
-    }
-
-    private Step step(
-            StoredConfiguration before, StoredConfiguration next, List<ConfigItem.Kind> kinds)
-            throws Refused {
+    private Step step(ClusterConfiguration now, ClusterConfiguration after) throws Refused {
+        StoredConfiguration next = after.stored();
         try {
             files.prune(
                     started().stream()
-                            .flatMap(version ->
-                                    Stream.of(
-                                            version.step().digest(),
-                                            version.step().previousDigest()))
+                            .map(Version::step)
+                            .flatMap(step ->
+                                    Stream.concat(
+                                            Stream.of(step.digest(), step.previousDigest()),
+                                            Stream.ofNullable(step.unstoredDigest())))
                             .collect(Collectors.toSet()));
             return new Step.StoreConfiguration(
                     next.version(),
                     files.keep(next),
-                    files.keep(before),
-                    kinds,
-                    ItemText.changes(before, next));
+                    files.keep(now.stored()),
+                    files.keep(now.unstored(next)),
+                    next.changedSince(now.stored()).stream()
+                            .map(ConfigItem::kind)
+                            .distinct()
+                            .toList(),
+                    ItemText.changes(now, after));
         } catch (IOException e) {
             throw new Refused(
                     Refused.Code.PRECONDITION,

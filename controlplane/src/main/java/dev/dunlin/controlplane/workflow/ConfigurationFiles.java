@@ -17,8 +17,8 @@ import java.util.Set;
 ///
 /// Thread: any.
 final class ConfigurationFiles {
-    /// How many files are kept besides those that the history needs: two for each plan that may still be started.
-    private static final int UNUSED_MAX = 2 * PlanCache.PLANS_MAX;
+    /// How many files are kept besides those that the history needs: three for each plan that may still be started.
+    private static final int UNUSED_MAX = 3 * PlanCache.PLANS_MAX;
 
     private static final String SUFFIX = ".configuration";
 
@@ -30,10 +30,14 @@ final class ConfigurationFiles {
 
     /// Writes a version. {@return its digest}
     synchronized String keep(StoredConfiguration configuration) throws IOException {
-        byte[] bytes = configuration.text().getBytes(ISO_8859_1);
-        String digest = Sha256.shortHex(bytes);
-        AtomicFile.replace(directory.resolve(digest + SUFFIX), bytes);
+        String digest = digest(configuration);
+        AtomicFile.replace(
+                directory.resolve(digest + SUFFIX), configuration.text().getBytes(ISO_8859_1));
         return digest;
+    }
+
+    static String digest(StoredConfiguration configuration) {
+        return Sha256.shortHex(configuration.text().getBytes(ISO_8859_1));
     }
 
     synchronized StoredConfiguration read(String digest) throws IOException {

@@ -13,10 +13,12 @@ import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +27,9 @@ import org.slf4j.LoggerFactory;
 /// Thread: that of the workflow.
 final class ConfigurationSteps {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationSteps.class);
+
+    /// How often a node that has just answered is tried, before it is left to fetch a version.
+    private static final int ATTEMPTS_MAX = 2;
 
     private ConfigurationSteps() {}
 
@@ -108,11 +113,10 @@ final class ConfigurationSteps {
     static void store(StepContext context, Step.StoreConfiguration step)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         StoredConfiguration next;
-        StoredConfiguration reverted;
+        StoredConfiguration before;
         try {
             next = context.store().configurations().read(step.digest());
-            reverted =
-                    next.revertedTo(context.store().configurations().read(step.previousDigest()));
+            before = context.store().configurations().read(step.previousDigest());
         } catch (IOException e) {
             throw new Failure.StepFailed(
                     "NOT_READ",
@@ -120,28 +124,38 @@ final class ConfigurationSteps {
                     "this step changed nothing",
                     "run the command again");
         }
+        StoredConfiguration reverted = next.revertedTo(before);
+        context.await(step.text(), () -> obstacle(preconditions(context), before, next));
         var commands = new ConfigurationCommands(context.client());
-        Optional<NodeException> refusal =
-                onAllNodes(context, step, node -> commands.store(node, next), true).stream()
-                        .findFirst();
-        if (refusal.isEmpty()) {
+        // One node with a full disk must not give a deleted user back to the others. It fetches
+        // the version, and applies it without storing it.
+        boolean revokes =
+                next.changedSince(before).stream().allMatch(next::isDeleted)
+                        && !next.changedSince(before).isEmpty();
+        Outcome stored = onAllNodes(context, step, node -> commands.store(node, next), !revokes);
+        if (stored.refusals().isEmpty() || (revokes && stored.hasQuorum())) {
             return;
         }
         // After a crash in the middle of a rollback, the step gets here too: a node that has been
         // rolled back refuses `next` as too old.
         var found = new HashSet<StoredConfiguration>();
         List<NodeException> left =
-                onAllNodes(context, step, node -> found.add(commands.stored(node)), false);
+                onAllNodes(context, step, node -> found.add(commands.stored(node)), false)
+                        .refusals();
         boolean changed = found.contains(next) || found.contains(reverted);
         if (changed) {
-            left = onAllNodes(context, step, node -> commands.store(node, reverted), false);
+            left =
+                    onAllNodes(context, step, node -> commands.store(node, reverted), false)
+                            .refusals();
         }
         throw new Failure.StepFailed(
                 "REFUSED",
                 "version "
                         + step.version()
                         + " was refused by "
-                        + (found.contains(reverted) ? "a node earlier" : refusal.get().text()),
+                        + (found.contains(reverted)
+                                ? "a node earlier"
+                                : stored.refusals().getFirst().text()),
                 !changed
                         ? "nothing was changed"
                         : "the old content was restored as version "
@@ -150,40 +164,98 @@ final class ConfigurationSteps {
                 left.isEmpty() ? "clusterctl config get" : "clusterctl check");
     }
 
+    private static ConfigurationPreconditions preconditions(StepContext context)
+            throws NodeException {
+        return new ConfigurationPreconditions(
+                new ConfigurationCommands(context.client()),
+                context.known().round(),
+                context.snapshot());
+    }
+
+    /// Checks the preconditions again, because the plan may be old. Once a node has the new version, all will get it.
+    ///
+    /// @return what to wait for, or null
+    private static @Nullable String obstacle(
+            ConfigurationPreconditions preconditions,
+            StoredConfiguration before,
+            StoredConfiguration next)
+            throws NodeException, Failure.StepFailed {
+        List<HostPort> answering = preconditions.snapshot().answering(_ -> true);
+        if (!preconditions.isQuorum(answering)) {
+            return preconditions.withoutQuorum(answering);
+        }
+        StoredConfiguration newest = preconditions.newest();
+        if (newest.equals(next) || newest.equals(next.revertedTo(before))) {
+            return null;
+        }
+        if (!newest.equals(before)) {
+            throw new Failure.StepFailed(
+                    "STALE_PLAN",
+                    "the stored configuration has changed since the plan was made (it had version "
+                            + before.version()
+                            + ", it has version "
+                            + newest.version()
+                            + ")",
+                    "the cluster keeps version " + newest.version(),
+                    "clusterctl config get --all (then run the command again)");
+        }
+        try {
+            preconditions.requireAllCanStore();
+            var _ = preconditions.require(before, next);
+            return null;
+        } catch (Refused e) {
+            if (e.code() == Refused.Code.UNREACHABLE) {
+                return e.text();
+            }
+            throw new Failure.StepFailed(
+                    "REFUSED", e.text(), "nothing was changed", e.nextCommand());
+        }
+    }
+
     @FunctionalInterface
     private interface NodeAction {
         void run(HostPort node) throws NodeException;
     }
 
-    /// Goes through the members in the order of their addresses, so that the first decides between two control planes. It waits for
-    /// those that do not answer. {@return the refusals}
-    private static List<NodeException> onAllNodes(
+    /// @param hasQuorum whether enough nodes have accepted
+    private record Outcome(List<NodeException> refusals, boolean hasQuorum) {}
+
+    /// Goes through the members in the order of their addresses, so that the first decides between two control planes. It waits only
+    /// until a majority has answered: the others fetch the version from these.
+    private static Outcome onAllNodes(
             StepContext context, Step step, NodeAction action, boolean stopsAtRefusal)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
-        var refusals = new ArrayList<NodeException>();
-        var done = new HashSet<HostPort>();
+        var refusals = new LinkedHashMap<HostPort, NodeException>();
+        var accepted = new HashSet<HostPort>();
+        var failures = new HashMap<HostPort, Integer>();
+        var hasQuorum = new AtomicBoolean();
         context.await(
                 step.text(),
                 () -> {
-                    for (HostPort node :
-                            context.snapshot().topology().nodes().stream()
-                                    .flatMap(member -> Stream.ofNullable(member.address()))
-                                    .sorted()
-                                    .toList()) {
+                    ConfigurationPreconditions cluster = preconditions(context);
+                    String retried = null;
+                    for (HostPort node : cluster.snapshot().answering(_ -> true)) {
+                        if (stopsAtRefusal && !refusals.isEmpty()) {
+                            return null;
+                        }
                         try {
-                            if (!done.contains(node) && (refusals.isEmpty() || !stopsAtRefusal)) {
+                            if (!accepted.contains(node) && !refusals.containsKey(node)) {
                                 action.run(node);
+                                accepted.add(node);
                             }
                         } catch (NodeException e) {
-                            if (e.isTransient()) {
-                                throw e;
+                            if (!e.isTransient()) {
+                                refusals.put(node, e);
+                            } else if (failures.merge(node, 1, Integer::sum) < ATTEMPTS_MAX) {
+                                retried = e.text();
                             }
-                            refusals.add(e);
                         }
-                        done.add(node);
                     }
-                    return null;
+                    hasQuorum.set(cluster.isQuorum(accepted));
+                    return retried != null || hasQuorum.get() || !refusals.isEmpty()
+                            ? retried
+                            : cluster.withoutQuorum(accepted);
                 });
-        return refusals;
+        return new Outcome(List.copyOf(refusals.values()), hasQuorum.get());
     }
 }

@@ -2,8 +2,10 @@
 package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.clusterbus.model.ConfigItem;
+import dev.dunlin.clusterbus.model.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.ConfigurationCommands;
 import dev.dunlin.controlplane.nodeclient.Info;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.topology.ClusterNode;
@@ -61,10 +63,16 @@ final class NodeRestart {
         }
         if (!step.users().isEmpty()) {
             NodeConfiguration now = context.client().configuration(address);
+            // A user may be deleted while this workflow runs.
+            StoredConfiguration stored =
+                    Info.configurationVersion(context.client().info(address)) > 0
+                            ? new ConfigurationCommands(context.client()).stored(address)
+                            : StoredConfiguration.EMPTY;
             List<ConfigItem> lost =
                     step.users().stream()
                             .map(name -> new ConfigItem(ConfigItem.Kind.USER, name))
-                            .filter(user -> !now.values().containsKey(user))
+                            .filter(user ->
+                                    !now.values().containsKey(user) && !stored.isDeleted(user))
                             .toList();
             if (!lost.isEmpty() && now.shows(ConfigItem.Kind.USER)) {
                 throw changed(

@@ -11,6 +11,7 @@ import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.controlplane.topology.Durability;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One action of a workflow, as recorded in the journal.
 ///
@@ -260,16 +261,18 @@ public sealed interface Step {
         }
     }
 
-    /// Stores and applies a version of the stored configuration on every node. If a node refuses it, the others take it back.
+    /// Stores and applies a version of the stored configuration on every node that answers. If a node refuses it, the others take it back.
     ///
     /// @param digest names its content in [ConfigurationFiles]
     /// @param previousDigest names the version before it
+    /// @param unstoredDigest names what the nodes had of the items that it stores for the first time; null in an older journal
     /// @param kinds of the items that it sets or removes
     /// @param changes these in words, without secrets
     record StoreConfiguration(
             long version,
             String digest,
             String previousDigest,
+            @Nullable String unstoredDigest,
             List<ConfigItem.Kind> kinds,
             String changes)
             implements Step {

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs workflows, one at a time, and records each step before the next begins.
+/// Runs workflows, one at a time, and records each step before the next begins. Only a change of the
+/// stored configuration may run beside another workflow.
 ///
 /// [#resume] continues the workflows that were running, according to the journal, when the control
 /// plane stopped. Closing stops their threads without a record in the journal, so for a workflow it
@@ -138,7 +139,7 @@ public final class WorkflowRunner implements AutoCloseable {
             }
         }
         requireLimit(order.slotsPerSecondMax());
-        requireIdle();
+        requireRoomFor(plan.kind());
         String id = WorkflowStore.id(++lastNumber);
         long nowMs = pacer.nowMs();
         store.append(
@@ -252,7 +253,7 @@ public final class WorkflowRunner implements AutoCloseable {
                             + "; only a failed or cancelled workflow can be retried",
                     "clusterctl workflow show " + id);
         }
-        requireIdle();
+        requireRoomFor(workflow.status().plan().kind());
         change(workflow, Workflow.State.RUNNING, null);
         run(workflow);
         return workflow;
@@ -272,11 +273,25 @@ public final class WorkflowRunner implements AutoCloseable {
     /// Throws [Refused] while a workflow is running: the next change has to be planned for the
     /// cluster that this one leaves.
     synchronized void requireIdle() throws Refused {
+        requireNone(running());
+    }
+
+    /// Throws [Refused] unless a plan of this kind may start now. The stored configuration does not depend on the layout, and a user must
+    /// be revocable at any time. So its changes wait only for each other.
+    synchronized void requireRoomFor(Plan.Kind kind) throws Refused {
+        requireNone(
+                running().stream()
+                        .filter(other ->
+                                kind != Plan.Kind.CHANGE_CONFIGURATION
+                                        || (other.plan().kind() == kind && !other.paused()))
+                        .toList());
+    }
+
+    private void requireNone(List<Workflow.Status> running) throws Refused {
         if (closed) {
             throw new Refused(
                     Refused.Code.BUSY, "the control plane is stopping", "clusterctl status");
         }
-        var running = running();
         if (!running.isEmpty()) {
             String id = running.getFirst().id();
             boolean paused = running.getFirst().paused();

@@ -154,6 +154,9 @@ public final class FakeCluster {
         /// Null for a redis-server.
         @Nullable StoredConfiguration stored;
 
+        /// What it has of an item that is removed from the stored configuration.
+        final Map<ConfigItem, String> ownFiles = new TreeMap<>();
+
         /// Whether it passes the check of a stored configuration, but cannot write it.
         boolean diskFull;
 

@@ -7,6 +7,7 @@ import dev.dunlin.controlplane.nodeclient.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -23,7 +24,7 @@ final class FakeCommands {
             case "STOREDCONFIG CHECK" ->
                     words.get(2).contains("invalid")
                             ? new Reply.Failed("ERR a value is not valid")
-                            : OK;
+                            : preview(node, StoredConfiguration.parse(words.get(2)));
             case "STOREDCONFIG APPLY" ->
                     apply(
                             node,
@@ -59,7 +60,10 @@ final class FakeCommands {
                             ? "ERR cannot write the file"
                             : "ERR this node already has another stored configuration");
         }
-        next.removedSince(stored).forEach(node.configuration::remove);
+        for (var item : next.removedSince(stored)) {
+            node.configuration.compute(
+                    item, (_, _) -> next.isDeleted(item) ? null : node.ownFiles.get(item));
+        }
         node.configuration.putAll(next.setSince(stored));
         node.stored = next;
         if (Stream.concat(
@@ -68,6 +72,18 @@ final class FakeCommands {
             node.loadAofDirectives();
         }
         return OK;
+    }
+
+    private static Reply preview(FakeCluster.Node node, StoredConfiguration next) {
+        var values = new TreeMap<>(node.ownFiles);
+        next.deletedUsers().forEach(values::remove);
+        values.putAll(next.values());
+        var words = new ArrayList<Reply>();
+        values.forEach((item, value) -> {
+            words.add(new Reply.Text(item.toString()));
+            words.add(new Reply.Text(value));
+        });
+        return new Reply.Array(words);
     }
 
     private static Reply slotLoad(FakeCluster cluster, FakeCluster.Node node) {

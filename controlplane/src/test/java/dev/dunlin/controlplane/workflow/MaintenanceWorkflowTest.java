@@ -337,9 +337,8 @@ class MaintenanceWorkflowTest {
     }
 
     @Test
-    void
-            givenANodeThatIsDownOrOlderOrRefuses_whenAChangeIsPlanned_thenItIsRefusedBeforeAnyNodeChanges()
-                    throws Exception {
+    void givenANodeThatIsOlderOrRefuses_whenAChangeIsPlanned_thenItIsRefusedBeforeAnyNodeChanges()
+            throws Exception {
         var cluster = cluster();
         try (var harness = new Harness(temp, cluster, client(cluster))) {
             var configuration = new ConfigurationChanges(harness.changes);
@@ -353,9 +352,23 @@ class MaintenanceWorkflowTest {
             cluster.at(at(7006)).stored = null;
             assertThatThrownBy(configuration::sync)
                     .hasMessageContaining("127.0.0.1:7006 is a redis-server or an older Dunlin");
-            cluster.at(at(7005)).up = false;
-            assertThatThrownBy(configuration::sync)
-                    .hasMessageContaining("127.0.0.1:7005 does not answer");
+        }
+    }
+
+    @Test
+    void givenAUserThatIsDeletedAfterThePlan_whenNodesRestartWithoutIt_thenTheRestartGoesOn()
+            throws Exception {
+        var cluster = cluster();
+        cluster.nodes.values().forEach(node -> node.configuration.put(APP, "on"));
+        try (var harness = new Harness(temp, cluster, client(cluster))) {
+            restartOnRequest(cluster, harness, _ -> {});
+            Plan restart = Scenario.RESTART_ALL.plan(harness.changes);
+            run(
+                    harness,
+                    new ConfigurationChanges(harness.changes)
+                            .remove(ConfigItem.Kind.USER, List.of("app")));
+
+            assertThat(start(harness, restart).state()).isEqualTo(Workflow.State.SUCCEEDED);
         }
     }
 
