@@ -112,7 +112,7 @@ public final class ChaosRun implements Callable<Integer> {
     @Option(
             names = "--seed",
             paramLabel = "N",
-            description = "Seed of faults and workloads. Default: a new one, which is printed.")
+            description = "Seed of the setup, faults and workloads. Default: a new one, which is printed.")
     private long seed = new SplittableRandom().nextLong() >>> 16;
 
     @Mixin private final ServerOptions options = new ServerOptions();
@@ -132,18 +132,7 @@ public final class ChaosRun implements Callable<Integer> {
                     "cluster-node-timeout; below 1000 small machines fail over by themselves. Default: 1000.")
     private long nodeTimeoutMs = 1000;
 
-    @Option(
-            names = "--shards",
-            paramLabel = "N",
-            description =
-                    "3, or 1: all nodes vote, and clients use the primary port of any node. Default: 3.")
-    private int shards = 3;
-
-    @Option(
-            names = "--replicas",
-            paramLabel = "N",
-            description = "Replicas of each primary. Default: 1, or 2 with --shards 1.")
-    private @Nullable Integer replicas;
+    @Mixin private final SetupOptions setup = new SetupOptions();
 
     @Option(
             names = "--durability",
@@ -156,7 +145,7 @@ public final class ChaosRun implements Callable<Integer> {
             names = "--directive",
             paramLabel = "NAME=VALUE",
             description =
-                    "A redis.conf directive for every node. A mix defaults to appendonly=yes and appendfsync=always; scenarios save nothing.")
+                    "A redis.conf directive for every node. A mix has appendonly=yes, and draws appendfsync and aof-use-rdb-preamble; scenarios save nothing.")
     private Map<String, String> directives = new LinkedHashMap<>();
 
     @Option(
@@ -176,7 +165,7 @@ public final class ChaosRun implements Callable<Integer> {
             names = "--runs-per-cluster",
             paramLabel = "N",
             description =
-                    "Runs or rounds that one cluster serves; it is healed and emptied between them. Default: 1 for scenarios, all for a mix.")
+                    "Runs or rounds that one cluster serves; it is healed and emptied between them. Default: 1 for scenarios; for a mix 2, or 2 minutes of shorter rounds. Each cluster of a mix has a new setup.")
     private @Nullable Integer runsPerCluster;
 
     @Option(
@@ -255,34 +244,26 @@ public final class ChaosRun implements Callable<Integer> {
         boolean mixed =
                 scenarios.isEmpty()
                         && (strict
-                                || shards == 1
-                                || mix.isGiven()
+                                || setup.needsMix()
+ || mix.isGiven()
                                 || target != null
                                 || !onlyScenarioFaults);
         return ExitCode.of(mixed ? runMix() : runScenarios());
     }
 
-    private int replicasMin() {
-        return shards == 1 ? 2 : 1;
-    }
-
-    private int replicas() {
-        return Objects.requireNonNullElse(replicas, replicasMin());
-    }
-
     private void requireTopology() {
-        if (shards != 1 && shards != 3) {
-            throw options.usage("--shards must be 1 or 3");
-        }
-        options.requireBetween("--replicas", replicas(), replicasMin(), 5);
-        if (shards == 1
-                && (!scenarios.isEmpty()
+        setup.requireValid(options, durability());
+        if (setup.shards() == 1
+ && (!scenarios.isEmpty()
                         || !beside.isEmpty()
                         || KubernetesTarget.NAME.equals(target != null ? target : environment)
                         || options.servers("dunlin").stream()
                                 .anyMatch(server -> server.kind() == ServerKind.REDIS))) {
             throw options.usage(
                     "--shards 1 runs a mix on Dunlin nodes; leave out --scenario, --beside, --server redis and --target kubernetes");
+        }
+        if (setup.needsMix() && !scenarios.isEmpty()) {
+            throw options.usage("--tls and --min-copies need a mix; leave out --scenario");
         }
     }
 
@@ -306,9 +287,16 @@ public final class ChaosRun implements Callable<Integer> {
         if (KubernetesTarget.NAME.equals(target != null ? target : environment)) {
             throw options.usage(option + " needs the target docker, netns or process");
         }
-        if (!directives.getOrDefault("appendonly", "yes").equals("yes")
-                || !directives.getOrDefault("appendfsync", "always").equals("always")) {
-            throw options.usage(option + " needs appendonly=yes and appendfsync=always");
+        if (!directives.getOrDefault("appendonly", "yes").equals("yes")) {
+            throw options.usage(option + " needs appendonly=yes");
+        }
+        if (!directives.getOrDefault(Setup.APPENDFSYNC, "always").equals("always")
+                && (durability() != Durability.LOSSLESS
+                        || !scenarios.isEmpty()
+                        || !withControls(options.servers("dunlin")).stream()
+                                .allMatch(ServerUnderTest::isDunlin))) {
+            throw options.usage(
+                    option + " needs appendfsync=always, except for a mix of Dunlin nodes in lossless mode");
         }
     }
 
@@ -329,18 +317,15 @@ public final class ChaosRun implements Callable<Integer> {
         List<ServerUnderTest> servers = withControls(options.servers("dunlin"));
         String where = targetName();
         var report = new Report(options.out(), out, seed, MixRounds.COLUMNS);
-        var rounds =
-                new MixRounds(
+        return new MixRounds(
                         wanted,
                         where,
-                        new ClusterSettings(shards, replicas(), nodeTimeoutMs, all)
+                        new ClusterSettings(setup.shards(), setup.replicas(), nodeTimeoutMs, all)
                                 .withDurability(durability()),
+                        setup.setups(options, durability(), directives, where, servers),
                         report,
-                        server -> replay(server, where));
-        try (var clusters =
-                new Clusters(Objects.requireNonNullElse(runsPerCluster, Integer.MAX_VALUE))) {
-            return rounds.run(servers, seed, repeat, clusters);
-        }
+                        server -> replay(server, where, Set.of(Setup.APPENDFSYNC, Setup.PREAMBLE)))
+                .run(servers, seed, repeat, Optional.ofNullable(runsPerCluster));
     }
 
     private Verdict runScenarios() throws IOException {
@@ -352,7 +337,7 @@ public final class ChaosRun implements Callable<Integer> {
         Map<String, String> all = strict ? durableDirectives() : new LinkedHashMap<>();
         all.putAll(directives);
         var settings =
-                new ClusterSettings(shards, replicas(), nodeTimeoutMs, all)
+                new ClusterSettings(setup.shards(), setup.replicas(), nodeTimeoutMs, all)
                         .withDurability(durability());
         var report = new Report(options.out(), out, seed, SCENARIO_COLUMNS);
         report.start(servers, where, settings);
@@ -373,8 +358,9 @@ public final class ChaosRun implements Callable<Integer> {
                 for (long runSeed = seed; runSeed < seed + repeat; runSeed++) {
                     for (ServerUnderTest server : servers) {
                         String replay =
-                                replay(server, where)
-                                        + " --scenario "
+                                replay(server, where, Set.of())
+ + (setup.replicas() == 1 ? "" : " --replicas " + setup.replicas())
+ + " --scenario "
                                         + scenario.name()
                                         + " --seed "
                                         + runSeed;
@@ -397,18 +383,21 @@ public final class ChaosRun implements Callable<Integer> {
         return report.end(complete || scenarios.isEmpty() ? Verdict.PASS : Verdict.HARNESS);
     }
 
-    /// {@return the part of a replay command that does not depend on the experiment}
-    private String replay(ServerUnderTest server, String where) {
+    /// {@return the part of a replay command that does not depend on the experiment or the setup}
+    ///
+    /// @param inSetup the directives that the setup names
+    private String replay(ServerUnderTest server, String where, Set<String> inSetup) {
         var command =
                 new StringBuilder(
                         "bin/dev chaos --target " + where + ServerOptions.optionFor(server));
         command.append(nodeTimeoutMs == 1000 ? "" : " --node-timeout " + nodeTimeoutMs);
-        command.append(shards == 3 ? "" : " --shards " + shards);
-        command.append(replicas() == replicasMin() ? "" : " --replicas " + replicas());
         Durability mode = durability().on(server.kind());
         command.append(mode.isStrict() ? " --durability " + mode.word() : "");
-        directives.forEach((name, value) ->
-                command.append(" --directive ").append(ServerOptions.quoted(name + "=" + value)));
+        directives.forEach((name, value) -> {
+            if (!inSetup.contains(name)) {
+                command.append(" --directive ").append(ServerOptions.quoted(name + "=" + value));
+            }
+        });
         return command.toString();
     }
 

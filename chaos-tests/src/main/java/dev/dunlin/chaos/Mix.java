@@ -38,11 +38,27 @@ record Mix(
     /// How long clients go on after the last fault of a given schedule.
     private static final long TAIL_MS = 3000;
 
+    /// A cluster gets faults for at least this long, so that short rounds do not spend their time on forming clusters.
+    private static final long CLUSTER_MS = 120_000;
+
     /// {@return into how many rounds of equal length the run is split}
     int rounds() {
         return fixedFaults.isEmpty()
                 ? (int) Math.ceilDiv(length.toMillis(), roundMax.toMillis())
                 : 1;
+    }
+
+    /// {@return how many rounds one cluster serves, unless the user says so}
+    int roundsPerCluster() {
+        return Math.max(2, (int) Math.ceilDiv(CLUSTER_MS, roundLength().toMillis()));
+    }
+
+    /// {@return whether these faults leave something of each name in `--nemesis`, and all of `--faults`}
+    boolean canRunWith(List<FaultType> possible) {
+        return fixedFaults.isEmpty()
+                ? faultNames.stream()
+                        .allMatch(name -> FaultTypes.named(name).stream().anyMatch(possible::contains))
+                : possible.containsAll(types());
     }
 
     /// {@return the length of a round}
@@ -80,11 +96,12 @@ record Mix(
                 : fixedFaults;
     }
 
-    Experiment experiment(List<ScheduledFault> schedule, Duration time) {
+    /// @param setup the cluster, in words
+    Experiment experiment(List<ScheduledFault> schedule, Duration time, String setup) {
         String name = workloadNames.size() == 1 ? workloadNames.getFirst() : "mix";
         String description =
-                "Workloads: %s. Faults: %s."
-                        .formatted(
+                "Setup: %s. Workloads: %s. Faults: %s."
+.formatted(setup,
                                 String.join(", ", workloadNames),
                                 schedule.stream()
                                         .map(ScheduledFault::name)

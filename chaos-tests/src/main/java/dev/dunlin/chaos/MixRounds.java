@@ -3,11 +3,11 @@ package dev.dunlin.chaos;
 
 import dev.dunlin.chaos.cluster.Capability;
 import dev.dunlin.chaos.cluster.ClusterSettings;
+import dev.dunlin.chaos.cluster.Durability;
 import dev.dunlin.chaos.cluster.ServerUnderTest;
 import dev.dunlin.chaos.external.Porcupine;
 import dev.dunlin.chaos.history.Operation;
 import dev.dunlin.chaos.nemesis.FaultType;
-import dev.dunlin.chaos.nemesis.FaultTypes;
 import dev.dunlin.chaos.nemesis.ScheduledFault;
 import dev.dunlin.chaos.nemesis.Shrinker;
 import dev.dunlin.chaos.report.Report;
@@ -23,12 +23,15 @@ import dev.dunlin.chaos.run.Runner;
 import dev.dunlin.chaos.run.Verdict;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
-/// Runs a [Mix] round by round, stops at the first round that fails, and shrinks its schedule.
+/// Runs a [Mix] round by round, stops at the first round that fails, and shrinks its schedule. Each cluster has a setup of its own.
 final class MixRounds {
     static final List<Measure> COLUMNS =
             List.of(
@@ -43,93 +46,142 @@ final class MixRounds {
 
     private final Mix mix;
     private final String target;
-    private final ClusterSettings settings;
+    private final ClusterSettings plain;
+    private final Setups setups;
     private final Report report;
     private final Function<ServerUnderTest, String> replay;
-    private final List<FaultType> possible;
 
-    /// @param replay gives the part of a replay command that does not depend on the mix
+    /// @param plain what all setups have in common
+    /// @param replay gives the part of a replay command that depends neither on the mix nor on the setup
     MixRounds(
             Mix mix,
             String target,
             ClusterSettings plain,
+            Setups setups,
             Report report,
             Function<ServerUnderTest, String> replay) {
         this.mix = mix;
         this.target = target;
+        this.plain = plain;
         this.report = report;
         this.replay = replay;
-        possible =
-                mix.types().stream()
-                        .filter(type -> AllTargets.capabilities(target).containsAll(type.needs()))
-                        .filter(type -> type.isAllowedIn(plain.options().durability()))
-                        .filter(type -> !(plain.isOneShard() && type.needsTwoShards()))
-                        .toList();
-        ClusterSettings withDisks = needs(Capability.DISK) ? plain.withDisks(DISK_BYTES) : plain;
-        settings = needs(Capability.CLOCK) ? withDisks.withFakeClock() : withDisks;
+        List<Setup> usable =
+                setups.all().stream().filter(setup -> mix.canRunWith(possible(setup))).toList();
+        this.setups = usable.isEmpty() ? setups : new Setups(usable);
     }
 
-    Verdict run(List<ServerUnderTest> servers, long firstSeed, int repeat, Clusters clusters)
+    Verdict run(
+            List<ServerUnderTest> servers,
+            long firstSeed,
+            int repeat,
+            Optional<Integer> roundsPerCluster)
             throws IOException {
-        report.start(servers, target, settings);
-        Porcupine.obstacle().ifPresent(reason -> report.notRun("Porcupine: " + reason));
-        notRun(
-                target + " cannot do here",
-                type -> !AllTargets.capabilities(target).containsAll(type.needs()));
-        notRun(
-                "lossless mode does not cover old copies of files",
-                type -> !type.isAllowedIn(settings.options().durability()));
-        notRun(
-                "one shard has no other to migrate slots to",
-                type -> settings.isOneShard() && type.needsTwoShards());
-        FinalRestart.obstacle(settings, AllTargets.capabilities(target))
-                .ifPresent(reason -> report.notRun("the final restart: " + reason));
-        boolean eachNameRuns =
-                mix.faultNames().stream()
-                        .allMatch(name ->
-                                FaultTypes.named(name).stream().anyMatch(possible::contains));
-        if (!eachNameRuns
-                || (!mix.fixedFaults().isEmpty() && possible.size() < mix.types().size())) {
+        Setup setup = setups.draw(firstSeed);
+        report.start(servers, target, settings(setup));
+        reportWhatNeverRuns(setup);
+        if (!mix.canRunWith(possible(setup))) {
             return report.end(Verdict.HARNESS);
         }
         long rounds = (long) mix.rounds() * repeat;
-        for (long round = 0; round < rounds; round++) {
-            long seed = firstSeed + round;
-            List<ScheduledFault> faults = mix.schedule(possible, settings.nodeTimeoutMs(), seed);
-            report.progress(round, rounds, mix.roundLength().multipliedBy(servers.size()));
-            for (ServerUnderTest server : servers) {
-                Experiment experiment = mix.experiment(faults, mix.roundLength());
-                RunResult result =
-                        Runner.run(
-                                new RunPlan(
-                                        experiment,
-                                        server,
-                                        target,
-                                        settingsOf(server),
-                                        seed,
-                                        report.nextDir(server, experiment.name()),
-                                        replay.apply(server) + mix.replayOptions(seed)),
-                                clusters);
-                report.add(result);
-                if (result.decides() && result.verdict() != Verdict.PASS) {
+        int perCluster = roundsPerCluster.orElse(mix.roundsPerCluster());
+        try (var clusters = new Clusters(perCluster)) {
+            for (long round = 0; round < rounds; round++) {
+                long seed = firstSeed + round;
+                report.progress(round, rounds, mix.roundLength().multipliedBy(servers.size()));
+                if (round % perCluster == 0) {
                     clusters.close();
-                    shrink(result, faults);
-                    return report.end(Verdict.PASS);
+                    setup = setups.draw(seed);
+                    reportSetup(setup);
+                }
+                if (!passes(servers, setup, seed, clusters)) {
+                    break;
                 }
             }
         }
         return report.end(Verdict.PASS);
     }
 
-    private void notRun(String reason, Predicate<FaultType> isLeftOut) {
-        List<String> names = mix.types().stream().filter(isLeftOut).map(FaultType::name).toList();
-        if (!names.isEmpty()) {
-            report.notRun(reason + ": " + String.join(", ", names));
+    /// Runs one round on each server. {@return false after a failure that counts}
+    private boolean passes(List<ServerUnderTest> servers, Setup setup, long seed, Clusters clusters) {
+        List<ScheduledFault> faults = mix.schedule(possible(setup), plain.nodeTimeoutMs(), seed);
+        for (ServerUnderTest server : servers) {
+            Durability mode = plain.options().durability().on(server.kind());
+            Experiment experiment = mix.experiment(faults, mix.roundLength(), setup.describe(mode));
+            String command = replay.apply(server) + setup.options(mode);
+            RunResult result =
+                    Runner.run(
+                            new RunPlan(
+                                    experiment,
+                                    server,
+                                    target,
+                                    settings(setup).withDurability(mode),
+                                    seed,
+                                    report.nextDir(server, experiment.name()),
+                                    command + mix.replayOptions(seed)),
+                            clusters);
+            report.add(result);
+            if (result.decides() && result.verdict() != Verdict.PASS) {
+                clusters.close();
+                shrink(result, faults, setup.describe(mode), command);
+                return false;
+            }
         }
+        return true;
+    }
+
+    private void reportWhatNeverRuns(Setup first) {
+        Porcupine.obstacle().ifPresent(reason -> report.notRun("Porcupine: " + reason));
+        boolean runs = mix.canRunWith(possible(first));
+        Map<String, List<String>> names = new LinkedHashMap<>();
+        for (FaultType type : mix.types()) {
+            if (!runs || !isEverPossible(type)) {
+                whyLeftOut(type, first)
+                        .ifPresent(reason ->
+                                names.computeIfAbsent(reason, _ -> new ArrayList<>()).add(type.name()));
+            }
+        }
+        names.forEach((reason, list) -> report.notRun(reason + ": " + String.join(", ", list)));
+        FinalRestart.obstacle(settings(first), AllTargets.capabilities(target))
+                .ifPresent(reason -> report.notRun("the final restart: " + reason));
+    }
+
+    private void reportSetup(Setup setup) {
+        List<String> leftOut =
+                mix.types().stream()
+                        .filter(type -> whyLeftOut(type, setup).isPresent() && isEverPossible(type))
+                        .map(FaultType::name)
+                        .toList();
+        report.note(
+                "setup: "
+                        + setup.describe(plain.options().durability())
+                        + (leftOut.isEmpty() ? "" : "; without " + String.join(", ", leftOut)));
+    }
+
+    private boolean isEverPossible(FaultType type) {
+        return setups.all().stream().anyMatch(setup -> whyLeftOut(type, setup).isEmpty());
+    }
+
+    private List<FaultType> possible(Setup setup) {
+        return mix.types().stream().filter(type -> whyLeftOut(type, setup).isEmpty()).toList();
+    }
+
+    private Optional<String> whyLeftOut(FaultType type, Setup setup) {
+        return LeftOutFaults.reason(
+                type, setup.applyTo(plain), target, AllTargets.capabilities(target));
+    }
+
+    private ClusterSettings settings(Setup setup) {
+        List<Capability> needs =
+                possible(setup).stream().flatMap(type -> type.needs().stream()).toList();
+        ClusterSettings settings = setup.applyTo(plain);
+        settings = needs.contains(Capability.DISK) ? settings.withDisks(DISK_BYTES) : settings;
+        return needs.contains(Capability.CLOCK) ? settings.withFakeClock() : settings;
     }
 
     /// Each attempt gets a new cluster. It counts as failing if it has the same verdict.
-    private void shrink(RunResult failed, List<ScheduledFault> faults) {
+    ///
+    /// @param command the replay command up to the options of the mix
+    private void shrink(RunResult failed, List<ScheduledFault> faults, String setup, String command) {
         if (failed.verdict() == Verdict.HARNESS || mix.shrinkTime().isZero()) {
             return;
         }
@@ -158,7 +210,7 @@ final class MixRounds {
                                                         new RunPlan(
                                                                 mix.experiment(
                                                                         schedule,
-                                                                        Mix.lengthOf(schedule)),
+                                                                        Mix.lengthOf(schedule), setup),
                                                                 plan.server(),
                                                                 target,
                                                                 plan.settings(),
@@ -180,15 +232,7 @@ final class MixRounds {
                                     result.faults().size(),
                                     faults.size(),
                                     result.minimal() ? "minimal" : "not shown to be minimal"),
-                    replay.apply(plan.server()) + mix.replayOptions(result.faults(), plan.seed()));
+                    command + mix.replayOptions(result.faults(), plan.seed()));
         }
-    }
-
-    private ClusterSettings settingsOf(ServerUnderTest server) {
-        return settings.withDurability(settings.options().durability().on(server.kind()));
-    }
-
-    private boolean needs(Capability capability) {
-        return possible.stream().anyMatch(type -> type.needs().contains(capability));
     }
 }

@@ -20,6 +20,9 @@ class DurabilityOptionTest {
         "async-strict, --scenario=kill-primary, leave out --scenario",
         "lossless, --target=kubernetes, needs the target",
         "lossless, --shards=2, must be 1 or 3",
+        "lossless, --min-copies=4, between 1 and 3",
+        "async, --min-copies=2, needs --durability lossless",
+        "lossless, --directive=appendonly=no, appendonly=yes",
         "async-wait, --directive=appendfsync=no, appendfsync=always"
     })
     void givenAMistake_whenStarted_thenItIsAUsageError(String mode, String other, String message) {

@@ -14,11 +14,16 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /// The terms of nodes as primaries, as seen from outside. A term ends when the node is replaced by a replica of its shard.
 ///
-/// Unless nodes sync their files before they acknowledge, a term also ends when the node's process is killed.
+/// Unless nodes sync their files before they acknowledge, a term also ends when the node's process is killed or ends by itself.
 public final class Terms {
+    /// The faults that kill their nodes. clusterctl restarts a node cleanly, which must lose nothing.
+    private static final Pattern CRASH =
+            Pattern.compile("(?!clusterctl-|kill-control-plane).*(kill|restart|power-cut).*");
+
     private final Map<String, NavigableSet<Long>> ends = new HashMap<>();
     private final Map<String, String> shards = new HashMap<>();
     private final List<String> promoted = new ArrayList<>();
@@ -50,11 +55,12 @@ public final class Terms {
         silent.stream()
                 .filter(node -> !lastPromoted.getOrDefault(shardOf(node), node).equals(node))
                 .forEach(node -> end(node, history.endNs()));
-        for (FaultSpan fault : history.faults()) {
-            if (!history.header().syncsAlways()
-                    && fault.effective()
-                    && fault.name().matches(".*(kill|restart|power-cut).*")) {
-                fault.nodes().forEach(node -> end(node, fault.injectedNs()));
+        if (!history.header().syncsAlways()) {
+            history.observed(Event.EXIT).forEach(exit -> end(exit.key(), exit.timeNs()));
+            for (FaultSpan fault : history.faults()) {
+                if (fault.effective() && CRASH.matcher(fault.name()).matches()) {
+                    fault.nodes().forEach(node -> end(node, fault.injectedNs()));
+                }
             }
         }
     }

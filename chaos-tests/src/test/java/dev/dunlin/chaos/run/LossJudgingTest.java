@@ -76,6 +76,26 @@ class LossJudgingTest {
     }
 
     @Test
+    void givenNodesThatSyncLate_whenACleanRestartLosesAWrite_thenThatIsFound() {
+        MadeUpHistory history =
+                new MadeUpHistory(false)
+                        .withRoles()
+                        .lost("n1", "{a}")
+                        .fault("clusterctl-restart", "n1")
+                        .kept("n1", "{a}");
+
+        assertThat(failures(history)).anyMatch(text -> text.contains("was not replaced"));
+    }
+
+    @Test
+    void givenNodesThatSyncLate_whenOneEndsOnAFullDisk_thenItMayLoseItsLastWrites() {
+        var history = new MadeUpHistory(false).withRoles().lost("n1", "{a}");
+        history.fault("disk-full", "n1", Event.Kind.OK, () -> history.observe(Event.EXIT, "n1"));
+
+        assertThat(failures(history.kept("n1", "{a}"))).isEmpty();
+    }
+
+    @Test
     void givenWaitConfirmedAWrite_whenAFailoverLosesIt_thenItFails() {
         run.lost("n1", "{a}").confirmed().failover().kept("n4", "{a}");
 
