@@ -41,7 +41,7 @@ final class Catalogue {
                                             : "-")
                             .collect(Collectors.joining());
             out.printf(
-                    "  %-23s %-11s %s  %s%n",
+                    "  %-24s %-11s %s  %s%n",
                     type.name(), type.group(), targets, type.description());
         }
         out.printf("%nScenarios (--scenario), with their --nemesis%n");

@@ -112,7 +112,8 @@ public final class ChaosRun implements Callable<Integer> {
     @Option(
             names = "--seed",
             paramLabel = "N",
-            description = "Seed of the setup, faults and workloads. Default: a new one, which is printed.")
+            description =
+                    "Seed of the setup, faults and workloads. Default: a new one, which is printed.")
     private long seed = new SplittableRandom().nextLong() >>> 16;
 
     @Mixin private final ServerOptions options = new ServerOptions();
@@ -245,7 +246,7 @@ public final class ChaosRun implements Callable<Integer> {
                 scenarios.isEmpty()
                         && (strict
                                 || setup.needsMix()
- || mix.isGiven()
+                                || mix.isGiven()
                                 || target != null
                                 || !onlyScenarioFaults);
         return ExitCode.of(mixed ? runMix() : runScenarios());
@@ -254,7 +255,7 @@ public final class ChaosRun implements Callable<Integer> {
     private void requireTopology() {
         setup.requireValid(options, durability());
         if (setup.shards() == 1
- && (!scenarios.isEmpty()
+                && (!scenarios.isEmpty()
                         || !beside.isEmpty()
                         || KubernetesTarget.NAME.equals(target != null ? target : environment)
                         || options.servers("dunlin").stream()
@@ -296,7 +297,8 @@ public final class ChaosRun implements Callable<Integer> {
                         || !withControls(options.servers("dunlin")).stream()
                                 .allMatch(ServerUnderTest::isDunlin))) {
             throw options.usage(
-                    option + " needs appendfsync=always, except for a mix of Dunlin nodes in lossless mode");
+                    option
+                            + " needs appendfsync=always, except for a mix of Dunlin nodes in lossless mode");
         }
     }
 
@@ -359,8 +361,10 @@ public final class ChaosRun implements Callable<Integer> {
                     for (ServerUnderTest server : servers) {
                         String replay =
                                 replay(server, where, Set.of())
- + (setup.replicas() == 1 ? "" : " --replicas " + setup.replicas())
- + " --scenario "
+                                        + (setup.replicas() == 1
+                                                ? ""
+                                                : " --replicas " + setup.replicas())
+                                        + " --scenario "
                                         + scenario.name()
                                         + " --seed "
                                         + runSeed;

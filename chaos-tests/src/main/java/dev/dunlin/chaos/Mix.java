@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.chaos;
 
+import dev.dunlin.chaos.nemesis.ClusterctlFaults;
 import dev.dunlin.chaos.nemesis.FaultType;
 import dev.dunlin.chaos.nemesis.FaultTypes;
 import dev.dunlin.chaos.nemesis.RandomFaults;
@@ -57,7 +58,8 @@ record Mix(
     boolean canRunWith(List<FaultType> possible) {
         return fixedFaults.isEmpty()
                 ? faultNames.stream()
-                        .allMatch(name -> FaultTypes.named(name).stream().anyMatch(possible::contains))
+                        .allMatch(name ->
+                                FaultTypes.named(name).stream().anyMatch(possible::contains))
                 : possible.containsAll(types());
     }
 
@@ -87,7 +89,7 @@ record Mix(
     /// {@return the faults of one round}
     List<ScheduledFault> schedule(List<FaultType> possible, long nodeTimeoutMs, long seed) {
         return fixedFaults.isEmpty()
-                ? RandomFaults.plan(
+                ? ClusterctlFaults.planBeside(
                         possible,
                         roundLength(),
                         nodeTimeoutMs,
@@ -101,7 +103,8 @@ record Mix(
         String name = workloadNames.size() == 1 ? workloadNames.getFirst() : "mix";
         String description =
                 "Setup: %s. Workloads: %s. Faults: %s."
-.formatted(setup,
+                        .formatted(
+                                setup,
                                 String.join(", ", workloadNames),
                                 schedule.stream()
                                         .map(ScheduledFault::name)

@@ -102,7 +102,8 @@ final class MixRounds {
     }
 
     /// Runs one round on each server. {@return false after a failure that counts}
-    private boolean passes(List<ServerUnderTest> servers, Setup setup, long seed, Clusters clusters) {
+    private boolean passes(
+            List<ServerUnderTest> servers, Setup setup, long seed, Clusters clusters) {
         List<ScheduledFault> faults = mix.schedule(possible(setup), plain.nodeTimeoutMs(), seed);
         for (ServerUnderTest server : servers) {
             Durability mode = plain.options().durability().on(server.kind());
@@ -137,7 +138,8 @@ final class MixRounds {
             if (!runs || !isEverPossible(type)) {
                 whyLeftOut(type, first)
                         .ifPresent(reason ->
-                                names.computeIfAbsent(reason, _ -> new ArrayList<>()).add(type.name()));
+                                names.computeIfAbsent(reason, _ -> new ArrayList<>())
+                                        .add(type.name()));
             }
         }
         names.forEach((reason, list) -> report.notRun(reason + ": " + String.join(", ", list)));
@@ -181,7 +183,8 @@ final class MixRounds {
     /// Each attempt gets a new cluster. It counts as failing if it has the same verdict.
     ///
     /// @param command the replay command up to the options of the mix
-    private void shrink(RunResult failed, List<ScheduledFault> faults, String setup, String command) {
+    private void shrink(
+            RunResult failed, List<ScheduledFault> faults, String setup, String command) {
         if (failed.verdict() == Verdict.HARNESS || mix.shrinkTime().isZero()) {
             return;
         }
@@ -210,7 +213,8 @@ final class MixRounds {
                                                         new RunPlan(
                                                                 mix.experiment(
                                                                         schedule,
-                                                                        Mix.lengthOf(schedule), setup),
+                                                                        Mix.lengthOf(schedule),
+                                                                        setup),
                                                                 plan.server(),
                                                                 target,
                                                                 plan.settings(),

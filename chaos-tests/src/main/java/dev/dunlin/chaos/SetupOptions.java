@@ -15,7 +15,8 @@ import picocli.CommandLine.Option;
 final class SetupOptions {
     /// Directives that TLS and ACL users would conflict with.
     private static final Pattern ACCESS_DIRECTIVE =
-            Pattern.compile("(?i)tls-.*|acl(file|-pubsub).*|user|requirepass.*|master(user|auth).*|.*port");
+            Pattern.compile(
+                    "(?i)tls-.*|acl(file|-pubsub).*|user|requirepass.*|master(user|auth).*|.*port");
 
     @Option(
             names = "--shards",
@@ -27,7 +28,8 @@ final class SetupOptions {
     @Option(
             names = "--replicas",
             paramLabel = "N",
-            description = "Replicas of each primary; one shard needs 2. Default: 1 or 2, drawn for a mix, else 1.")
+            description =
+                    "Replicas of each primary; one shard needs 2. Default: 1 or 2, drawn for a mix, else 1.")
     private @Nullable Integer replicas;
 
     @Option(
@@ -91,7 +93,8 @@ final class SetupOptions {
         boolean tlsPossible =
                 onlyDunlin
                         && List.of("netns", "process").contains(target)
-                        && directives.keySet().stream().noneMatch(ACCESS_DIRECTIVE.asMatchPredicate());
+                        && directives.keySet().stream()
+                                .noneMatch(ACCESS_DIRECTIVE.asMatchPredicate());
         if (Boolean.TRUE.equals(tls) && !tlsPossible) {
             throw options.usage(
                     "--tls needs Dunlin nodes on the target netns or process, and no --directive for ports, TLS or users");
@@ -104,7 +107,11 @@ final class SetupOptions {
                         values(shards, 3, 1, onlyDunlin && !pods),
                         values(replicas, 1, 2, true),
                         values(minCopies, 1, 2, lossless),
-                        values(directives.get(Setup.APPENDFSYNC), "always", "everysec", mayDelaySync),
+                        values(
+                                directives.get(Setup.APPENDFSYNC),
+                                "always",
+                                "everysec",
+                                mayDelaySync),
                         values(directives.get(Setup.PREAMBLE), "yes", "no", true),
                         values(tls, false, true, tlsPossible)));
     }

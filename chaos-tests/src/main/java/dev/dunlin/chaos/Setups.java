@@ -37,7 +37,14 @@ record Setups(List<Setup> all) {
                     for (String fsync : appendfsync) {
                         for (String format : preamble) {
                             tls.forEach(secure ->
-                                    all.add(new Setup(shardCount, replicaCount, copies, fsync, format, secure)));
+                                    all.add(
+                                            new Setup(
+                                                    shardCount,
+                                                    replicaCount,
+                                                    copies,
+                                                    fsync,
+                                                    format,
+                                                    secure)));
                         }
                     }
                 }
@@ -56,7 +63,9 @@ record Setups(List<Setup> all) {
         for (Part part : PARTS) {
             boolean other = random.nextInt(part.oneIn()) == 0 && seed != 1;
             List<Setup> matching =
-                    left.stream().filter(setup -> part.hasOtherValue().test(setup) == other).toList();
+                    left.stream()
+                            .filter(setup -> part.hasOtherValue().test(setup) == other)
+                            .toList();
             left = matching.isEmpty() ? left : matching;
         }
         return left.getFirst();

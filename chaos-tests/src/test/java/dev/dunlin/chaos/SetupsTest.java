@@ -52,16 +52,22 @@ class SetupsTest {
         for (Setup setup : setups(Durability.LOSSLESS, Map.of(), "netns", List.of(DUNLIN)).all()) {
             String[] words = setup.options(Durability.LOSSLESS).strip().split(" ", -1);
             Map<String, String> directives =
-                    ChaosRun.commandLine().parseArgs(words).matchedOptionValue("--directive", Map.of());
+                    ChaosRun.commandLine()
+                            .parseArgs(words)
+                            .matchedOptionValue("--directive", Map.of());
 
-            assertThat(setups(Durability.LOSSLESS, directives, "netns", List.of(DUNLIN), words).all())
+            assertThat(
+                            setups(Durability.LOSSLESS, directives, "netns", List.of(DUNLIN), words)
+                                    .all())
                     .containsExactly(setup);
         }
     }
 
     @Test
     void givenOneReplica_whenDrawn_thenThereAreThreeShards() {
-        assertThat(setups(Durability.ASYNC, Map.of(), "netns", List.of(DUNLIN), "--replicas=1").all())
+        assertThat(
+                        setups(Durability.ASYNC, Map.of(), "netns", List.of(DUNLIN), "--replicas=1")
+                                .all())
                 .hasSize(8)
                 .allMatch(setup -> setup.shards() == 3 && setup.minCopies() == 1);
     }
@@ -80,7 +86,9 @@ class SetupsTest {
                 .noneMatch(Setup::tls);
         assertThat(setups(Durability.ASYNC, Map.of(), "kubernetes", List.of(DUNLIN)).all())
                 .allMatch(setup ->
-                        setup.shards() == 3 && !setup.tls() && setup.appendfsync().equals("always"));
+                        setup.shards() == 3
+                                && !setup.tls()
+                                && setup.appendfsync().equals("always"));
         assertThat(setups(Durability.ASYNC_STRICT, Map.of(), "netns", List.of(DUNLIN)).all())
                 .allMatch(setup -> setup.appendfsync().equals("always"));
     }
@@ -102,7 +110,10 @@ class SetupsTest {
         return FaultTypes.ALL.stream()
                 .filter(type ->
                         LeftOutFaults.reason(
-                                        type, setup.applyTo(LOSSLESS), "netns", Set.of(Capability.values()))
+                                        type,
+                                        setup.applyTo(LOSSLESS),
+                                        "netns",
+                                        Set.of(Capability.values()))
                                 .isPresent())
                 .map(FaultType::name)
                 .toList();

@@ -23,7 +23,13 @@ import java.util.stream.Stream;
 /// Only what the observer recorded is judged. A node whose nodes.conf was replaced by a fault starts a new count.
 public final class MonotonicEpoch {
     private static final Set<String> REPLACE_CONFIGURATION =
-            Set.of("restart-old-dir", "restart-empty-dir", "remove-node");
+            Set.of(
+                    "restart-old-dir",
+                    "restart-empty-dir",
+                    "remove-node",
+                    "clusterctl-replace-node",
+                    "clusterctl-remove-node",
+                    "clusterctl-scale");
 
     private MonotonicEpoch() {}
 

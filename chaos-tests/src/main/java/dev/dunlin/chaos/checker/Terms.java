@@ -24,6 +24,9 @@ public final class Terms {
     private static final Pattern CRASH =
             Pattern.compile("(?!clusterctl-|kill-control-plane).*(kill|restart|power-cut).*");
 
+    /// This fault kills its node at some moment of the heal.
+    private static final String KILLS_IN_HEAL = "file-running";
+
     private final Map<String, NavigableSet<Long>> ends = new HashMap<>();
     private final Map<String, String> shards = new HashMap<>();
     private final List<String> promoted = new ArrayList<>();
@@ -60,6 +63,13 @@ public final class Terms {
             for (FaultSpan fault : history.faults()) {
                 if (fault.effective() && CRASH.matcher(fault.name()).matches()) {
                     fault.nodes().forEach(node -> end(node, fault.injectedNs()));
+                } else if (fault.name().equals(KILLS_IN_HEAL)) {
+                    history.observed(Event.ROLE).stream()
+                            .filter(role ->
+                                    Event.SILENT.equals(role.value())
+                                            && fault.nodes().contains(role.key())
+                                            && fault.overlaps(role.timeNs(), role.timeNs()))
+                            .forEach(role -> end(role.key(), role.timeNs()));
                 }
             }
         }

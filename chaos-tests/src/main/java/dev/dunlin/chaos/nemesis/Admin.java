@@ -22,14 +22,16 @@ final class Admin {
     private static final long LAG_MS = 30;
 
     final Cluster cluster;
+    final Operator operator;
 
     /// When heals give up.
     final Deadline deadline;
 
     private final Set<String> forgotten = ConcurrentHashMap.newKeySet();
 
-    Admin(Cluster cluster, Deadline deadline) {
+    Admin(Cluster cluster, Operator operator, Deadline deadline) {
         this.cluster = cluster;
+        this.operator = operator;
         this.deadline = deadline;
     }
 

@@ -26,11 +26,15 @@ public final class FaultPlayer {
     private final AtomicReference<@Nullable RuntimeException> error = new AtomicReference<>();
 
     private FaultPlayer(
-            Cluster cluster, Nemesis nemesis, List<Integer> busySlots, Duration length) {
+            Cluster cluster,
+            Operator operator,
+            Nemesis nemesis,
+            List<Integer> busySlots,
+            Duration length) {
         this.nemesis = nemesis;
         this.busySlots = busySlots;
         this.end = Deadline.in(length.toMillis());
-        this.admin = new Admin(cluster, end.plus(HEAL_MS));
+        this.admin = new Admin(cluster, operator, end.plus(HEAL_MS));
     }
 
     /// Returns when `length` is over and all faults are healed.
@@ -39,11 +43,12 @@ public final class FaultPlayer {
     /// @return the faults that could not be healed, each with the reason
     public static List<String> play(
             Cluster cluster,
+            Operator operator,
             Nemesis nemesis,
             List<ScheduledFault> faults,
             List<Integer> busySlots,
             Duration length) {
-        return new FaultPlayer(cluster, nemesis, busySlots, length).playAll(faults);
+        return new FaultPlayer(cluster, operator, nemesis, busySlots, length).playAll(faults);
     }
 
     private List<String> playAll(List<ScheduledFault> faults) {

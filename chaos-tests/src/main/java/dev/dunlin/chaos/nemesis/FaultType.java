@@ -27,7 +27,12 @@ public record FaultType(
 
     /// {@return whether it migrates slots between the shards that the cluster was formed with}
     public boolean needsTwoShards() {
-        return name.equals("migrate-slots") || name.equals("kill-control-plane");
+        return Set.of(
+                        "migrate-slots",
+                        "kill-control-plane",
+                        "clusterctl-reshard",
+                        "clusterctl-rebalance")
+                .contains(name);
     }
 
     /// {@return whether it is a pair of faults in a fixed order, which a plan uses more often}

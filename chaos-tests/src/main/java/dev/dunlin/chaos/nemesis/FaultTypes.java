@@ -17,12 +17,13 @@ import dev.dunlin.chaos.cluster.Capability;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The catalogue of the faults that a schedule can contain.
 public final class FaultTypes {
     // spotless:off
-    /// All faults, by group.
-    public static final List<FaultType> ALL = List.of(
+    /// The faults that [RandomFaults] plans together; [ClusterctlFaults] plans the others.
+    static final List<FaultType> DIRECT = List.of(
         type("partition-majority",     "partition",  "split the nodes into a minority and a majority",          NetworkFaults::majority, PARTITION),
         type("partition-primary",      "partition",  "cut a primary off from all other nodes",                  NetworkFaults::primary, PARTITION),
         type("partition-one-way",      "partition",  "drop the packets to a node, or those from it",            NetworkFaults::oneWay, PARTITION),
@@ -64,6 +65,10 @@ public final class FaultTypes {
         type("failover",               "operations", "send CLUSTER FAILOVER to a replica",                      OperationFaults::failover),
         type("kill-control-plane",     "operations", "kill -9 the control plane during a reshard",              ControlPlaneFault::prepare, LOCAL_TOOLS));
     // spotless:on
+
+    /// All faults, by group.
+    public static final List<FaultType> ALL =
+            Stream.concat(DIRECT.stream(), ClusterctlFaults.ALL.stream()).toList();
 
     private FaultTypes() {}
 

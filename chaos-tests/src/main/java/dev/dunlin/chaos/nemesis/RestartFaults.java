@@ -75,7 +75,9 @@ final class RestartFaults {
                                         "shard " + context.shard + " has no primary",
                                         () -> admin.primaryOf(context.shard).isPresent());
                                 if (admin.isLossless()
-                                        && (context.cluster.settings().primaries() == 1 || context.cluster.settings().options().minCopies() > 1)) {
+                                        && (context.cluster.settings().primaries() == 1
+                                                || context.cluster.settings().options().minCopies()
+                                                        > 1)) {
                                     // A keeper, or a member that min-copies needs, cannot be
                                     // forgotten until another node can take its place.
                                     admin.join(node, context.shard);

@@ -7,6 +7,7 @@ import dev.dunlin.chaos.cluster.ClusterSettings;
 import dev.dunlin.chaos.cluster.DurabilityStatus;
 import dev.dunlin.chaos.history.Event;
 import dev.dunlin.chaos.nemesis.FaultPlayer;
+import dev.dunlin.chaos.nemesis.Operator;
 import dev.dunlin.chaos.nemesis.ScheduledFault;
 import dev.dunlin.chaos.run.Claim;
 import dev.dunlin.chaos.run.Evidence;
@@ -16,6 +17,7 @@ import dev.dunlin.chaos.run.RunContext;
 import dev.dunlin.chaos.run.Schedule;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /// Plays faults that overlap, at the times that a list says.
 public final class MixedFaults implements Schedule {
@@ -24,6 +26,7 @@ public final class MixedFaults implements Schedule {
     private final List<String> tags;
     private final Expectations expected = new Expectations();
     private List<String> unhealed = List.of();
+    private Map<String, Integer> succeeded = Map.of();
 
     /// @param tags of the slots that have traffic; only those are migrated
     public MixedFaults(List<ScheduledFault> faults, Duration length, List<String> tags) {
@@ -41,13 +44,17 @@ public final class MixedFaults implements Schedule {
                     Item.DURABILITY,
                     DurabilityStatus.modeOf(Integer.toString(settings.options().minCopies())));
         }
-        unhealed =
-                FaultPlayer.play(
-                        run.cluster(),
-                        run.nemesis(),
-                        faults,
-                        tags.stream().map(RunContext::slotOf).toList(),
-                        length);
+        try (var operator = new Operator(run.cluster(), expected, length, run.plan().dir())) {
+            unhealed =
+                    FaultPlayer.play(
+                            run.cluster(),
+                            operator,
+                            run.nemesis(),
+                            faults,
+                            tags.stream().map(RunContext::slotOf).toList(),
+                            length);
+            succeeded = operator.succeeded();
+        }
     }
 
     /// A fault that was not healed may have left a shard without a copy, which a restart would then be blamed for.
@@ -69,6 +76,12 @@ public final class MixedFaults implements Schedule {
                         "C22",
                         "every fault can be healed",
                         unhealed.isEmpty(),
-                        unhealed.isEmpty() ? "all were" : String.join("; ", unhealed)));
+                        unhealed.isEmpty()
+                                ? "all were" + commands()
+                                : String.join("; ", unhealed)));
+    }
+
+    private String commands() {
+        return succeeded.isEmpty() ? "" : "; commands of clusterctl that succeeded: " + succeeded;
     }
 }

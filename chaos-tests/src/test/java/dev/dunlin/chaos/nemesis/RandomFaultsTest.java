@@ -13,7 +13,7 @@ class RandomFaultsTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
     private final List<ScheduledFault> plan =
-            RandomFaults.plan(FaultTypes.ALL, HOUR, 1000, RandomFaults.defaultGapMs(1000), 1);
+            RandomFaults.plan(FaultTypes.DIRECT, HOUR, 1000, RandomFaults.defaultGapMs(1000), 1);
 
     private final List<ScheduledFault> singles =
             plan.stream().filter(fault -> !FaultTypes.single(fault.name()).isPair()).toList();
@@ -25,15 +25,15 @@ class RandomFaultsTest {
         assertThat(plan)
                 .isEqualTo(
                         RandomFaults.plan(
-                                FaultTypes.ALL, HOUR, 1000, RandomFaults.defaultGapMs(1000), 1))
+                                FaultTypes.DIRECT, HOUR, 1000, RandomFaults.defaultGapMs(1000), 1))
                 .isNotEqualTo(
                         RandomFaults.plan(
-                                FaultTypes.ALL, HOUR, 1000, RandomFaults.defaultGapMs(1000), 2));
+                                FaultTypes.DIRECT, HOUR, 1000, RandomFaults.defaultGapMs(1000), 2));
     }
 
     @Test
     void givenAllTypes_whenPlanned_thenEveryGroupAndThenEveryTypeComesBeforeARepeat() {
-        int types = (int) FaultTypes.ALL.stream().filter(type -> !type.isPair()).count();
+        int types = (int) FaultTypes.DIRECT.stream().filter(type -> !type.isPair()).count();
 
         assertThat(singles.subList(0, groups))
                 .extracting(RandomFaultsTest::group)
@@ -87,10 +87,10 @@ class RandomFaultsTest {
     @Test
     void givenAllTypes_whenARoundOfTheDefaultLengthIsPlanned_thenItHasEveryPair() {
         List<String> pairs =
-                FaultTypes.ALL.stream().filter(FaultType::isPair).map(FaultType::name).toList();
+                FaultTypes.DIRECT.stream().filter(FaultType::isPair).map(FaultType::name).toList();
 
         for (int seed = 0; seed < 100; seed++) {
-            assertThat(RandomFaults.plan(FaultTypes.ALL, Duration.ofMinutes(2), 1000, 2500, seed))
+            assertThat(RandomFaults.plan(FaultTypes.DIRECT, Duration.ofMinutes(2), 1000, 2500, seed))
                     .extracting(ScheduledFault::name)
                     .contains("commit-replica-link", "file-restart-shard")
                     .containsAll(pairs);

@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.chaos.nemesis;
+
+import dev.dunlin.chaos.cluster.ChaosNode;
+import dev.dunlin.chaos.cluster.Cluster;
+import dev.dunlin.chaos.cluster.HarnessException;
+import dev.dunlin.chaos.cluster.Tool;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the real clusterctl, and the control plane that it talks to. That starts with the first command that needs it.
+///
+/// Thread: one fault at a time, which holds [Operator#TURN].
+final class Clusterctl implements AutoCloseable {
+    private static final String CONTROL_PLANE = "dunlin-controlplane";
+    private static final Pattern READY =
+            Pattern.compile("control plane ready host=\\S+ port=(\\d+) ");
+    private static final Pattern WORKFLOW = Pattern.compile("wf-\\d+");
+    private static final long START_MS = 60_000;
+
+    /// Far above every `--timeout` that faults give.
+    private static final long COMMAND_MS = 180_000;
+
+    private final Cluster cluster;
+    private final Path reportDir;
+    private @Nullable Path dir;
+    private @Nullable Tool controlPlane;
+    private String server = "";
+    private int starts;
+    private int commands;
+
+    /// How a command has ended.
+    record Result(int exitCode, String output) {
+        static final int FAILED = 1;
+        static final int TIMED_OUT = 6;
+        static final int CANCELLED = 8;
+
+        boolean isDone() {
+            return exitCode == 0;
+        }
+
+        /// {@return whether it has changed nothing: the request was invalid, or the cluster was not ready for it}
+        boolean isRefused() {
+            return exitCode >= 2 && exitCode <= 4;
+        }
+
+        /// {@return the workflow that it has started or followed}
+        Optional<String> workflow() {
+            return isRefused()
+                    ? Optional.empty()
+                    : WORKFLOW.matcher(output).results().map(MatchResult::group).findFirst();
+        }
+
+        /// {@return the last lines of the output, on one line}
+        String summary() {
+            return lastLines(output);
+        }
+    }
+
+    /// @param reportDir gets the logs
+    Clusterctl(Cluster cluster, Path reportDir) {
+        this.cluster = cluster;
+        this.reportDir = reportDir;
+    }
+
+    /// {@return the directory of the launchers}
+    Path home() {
+        return Stream.of(
+                        cluster.server().executable().resolveSibling(CONTROL_PLANE),
+                        Path.of(System.getProperty("dunlin.home", "."), CONTROL_PLANE))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .map(launcher -> launcher.toAbsolutePath().getParent())
+                .orElseThrow(() ->
+                        new NotInjectedException(
+                                CONTROL_PLANE + " was not found; set the property dunlin.home"));
+    }
+
+    /// {@return the place for a file that commands read or write; it is removed with the cluster}
+    Path file(String name) {
+        try {
+            if (dir == null) {
+                dir = Files.createTempDirectory(cluster.target().scratchDir(), "clusterctl-");
+            }
+            return dir.resolve(name);
+        } catch (IOException e) {
+            throw new HarnessException("cannot create a directory for clusterctl", e);
+        }
+    }
+
+    /// {@return the path of a new file with this text}
+    String write(String name, String text) {
+        try {
+            return Files.writeString(file(name), text).toString();
+        } catch (IOException e) {
+            throw new HarnessException("cannot write " + file(name), e);
+        }
+    }
+
+    /// Runs a command to its end, and adds it to `clusterctl.log`.
+    ///
+    /// @param meanwhile is called again and again while the command runs
+    Result run(ClusterctlCommand command, List<String> arguments, Runnable meanwhile) {
+        List<String> words = new ArrayList<>(List.of(command.words.split(" ", -1)));
+        if (command.needsNoControlPlane()) {
+            ChaosNode seed = cluster.ownerOf(0).orElse(cluster.nodes().getFirst());
+            words.addAll(List.of("--seed", addressOf(seed)));
+            words.addAll(cluster.toolOptions());
+        } else {
+            startControlPlane();
+            words.addAll(List.of("--server", server));
+        }
+        words.addAll(arguments);
+        commands++;
+        Path log = file(commands + ".log");
+        Instant began = Instant.now();
+        try (Tool tool = start(log, "clusterctl", words)) {
+            boolean ended =
+                    Deadline.in(COMMAND_MS)
+                            .retry(() -> {
+                                meanwhile.run();
+                                return !tool.isAlive();
+                            });
+            if (!ended) {
+                throw new NotHealedException(
+                        "clusterctl " + command.words + " does not end: " + lastLines(read(log)));
+            }
+            var result = new Result(tool.await(Duration.ZERO), read(log));
+            record(began, words, result);
+            return result;
+        }
+    }
+
+    static String addressOf(ChaosNode node) {
+        return node.address().getHostString() + ":" + node.address().getPort();
+    }
+
+    /// Starts the control plane with the journal that it had, unless it runs.
+    private void startControlPlane() {
+        if (controlPlane != null) {
+            if (!controlPlane.isAlive()) {
+                throw new NotHealedException(
+                        "the control plane has ended: " + lastLines(read(controlPlaneLog())));
+            }
+            return;
+        }
+        starts++;
+        Path log = controlPlaneLog();
+        List<String> options = new ArrayList<>(cluster.toolOptions());
+        options.addAll(List.of("--data-dir", file("data").toString(), "--listen", "127.0.0.1:0"));
+        options.add("--seeds");
+        options.add(
+                cluster.nodes().stream()
+                        .map(Clusterctl::addressOf)
+                        .collect(Collectors.joining(",")));
+        // An earlier run with the same --out may have left this log.
+        writeLog(log, "", StandardOpenOption.TRUNCATE_EXISTING);
+        Tool started = start(log, CONTROL_PLANE, options);
+        controlPlane = started;
+        Deadline.in(START_MS).retry(() -> !started.isAlive() || READY.matcher(read(log)).find());
+        Matcher ready = READY.matcher(read(log));
+        if (!ready.find()) {
+            throw new NotHealedException(
+                    "the control plane does not start: " + lastLines(read(log)));
+        }
+        server = "127.0.0.1:" + ready.group(1);
+    }
+
+    /// Kills the control plane. The next command starts it again.
+    @Override
+    public void close() {
+        if (controlPlane != null) {
+            controlPlane.close();
+            controlPlane.await(Duration.ofMillis(START_MS));
+            controlPlane = null;
+        }
+    }
+
+    private Path controlPlaneLog() {
+        return reportDir.resolve("control-plane-" + starts + ".log");
+    }
+
+    private Tool start(Path log, String program, List<String> arguments) {
+        List<String> command = new ArrayList<>();
+        command.addAll(List.of("env", "DUNLIN_JAVA_OPTS=-XX:TieredStopAtLevel=1"));
+        // clusterctl must not find a local cluster of the user, whose nodes it might stop.
+        command.add("DUNLIN_DIR=" + file("no-local-cluster"));
+        command.add(home().resolve(program).toString());
+        command.addAll(arguments);
+        return cluster.target().startTool(log, command);
+    }
+
+    private void record(Instant began, List<String> words, Result result) {
+        writeLog(
+                reportDir.resolve("clusterctl.log"),
+                "%s clusterctl %s%n%sexit status %d after %d ms%n%n"
+                        .formatted(
+                                began,
+                                String.join(" ", words),
+                                result.output(),
+                                result.exitCode(),
+                                Duration.between(began, Instant.now()).toMillis()),
+                commands == 1 ? StandardOpenOption.TRUNCATE_EXISTING : StandardOpenOption.APPEND);
+    }
+
+    private static void writeLog(Path log, String text, StandardOpenOption mode) {
+        try {
+            Files.writeString(log, text, StandardOpenOption.CREATE, StandardOpenOption.WRITE, mode);
+        } catch (IOException e) {
+            throw new HarnessException("cannot write " + log, e);
+        }
+    }
+
+    static String read(Path file) {
+        try {
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new HarnessException("cannot read " + file, e);
+        }
+    }
+
+    private static String lastLines(String text) {
+        List<String> lines =
+                text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+        return String.join(" ", lines.subList(Math.max(0, lines.size() - 3), lines.size()));
+    }
+}
