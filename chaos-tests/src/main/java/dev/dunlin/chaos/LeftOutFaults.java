@@ -10,6 +10,9 @@ import java.util.Set;
 
 /// Says which faults a target cannot inject, and which a setup does not survive by design. Pure.
 final class LeftOutFaults {
+    private static final List<String> CRASH_WHOLE_SHARDS =
+            List.of("kill-all", "power-cut-all", "file-restart-shard");
+
     private LeftOutFaults() {}
 
     /// {@return why a schedule must not have this fault; empty if it may}
@@ -25,8 +28,8 @@ final class LeftOutFaults {
         if (settings.isOneShard() && type.needsTwoShards()) {
             return Optional.of("one shard has no other to migrate slots to");
         }
-        if (!settings.syncsAlways() && List.of("kill-all", "power-cut-all").contains(name)) {
-            return Optional.of("a crash of all nodes needs appendfsync always");
+        if (!settings.syncsAlways() && CRASH_WHOLE_SHARDS.contains(name)) {
+            return Optional.of("a crash of a whole shard needs appendfsync always");
         }
         if (!settings.syncsAlways() && settings.isLossless() && name.equals("disk-full")) {
             // The node ends when it cannot write nodes.conf. By then it may be the only member.

@@ -100,7 +100,7 @@ class SetupsTest {
         assertThat(always).containsExactly("restart-old-files", "restart-old-dir");
         assertThat(leftOut(new Setup(3, 2, 1, "always", "no", true))).isEqualTo(always);
         assertThat(leftOut(new Setup(3, 1, 1, "everysec", "yes", false)))
-                .contains("kill-all", "power-cut-all", "disk-full")
+                .contains("kill-all", "power-cut-all", "file-restart-shard", "disk-full")
                 .doesNotContain("kill-node", "power-cut");
         assertThat(leftOut(new Setup(3, 1, 2, "always", "yes", false)))
                 .containsExactly("restart-old-files", "restart-old-dir", "add-node");
