@@ -652,10 +652,14 @@ public final class CommandRunner {
 
     private void log(Client client, Command command, Args args, boolean changed) {
         Effects effects = ctx.effects();
-        boolean itself = changed && command.isLogged() && !effects.isReplaced();
+        boolean data = command.isLogged();
+        Invariant.check(data || !effects.isRewritten(), "not a data command", command.name());
+        boolean itself = changed && data && !effects.isReplaced();
         int database = client.database();
         if (!effects.isEmpty()) {
-            effects.writeTo(unit, log, effects.separate() && !inTransaction, database, loggedArgs);
+            // SCAN and similar reads only delete expired keys, which may be in different slots.
+            boolean unrelated = !data && !command.hasKeys() && !inTransaction;
+            effects.writeTo(unit, log, unrelated, database, loggedArgs);
         }
         if (itself) {
             unit.add(database, effects.formOf(args));

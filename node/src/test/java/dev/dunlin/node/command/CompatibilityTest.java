@@ -84,7 +84,7 @@ class CompatibilityTest {
                             "an expired field is gone for every command, `HDEL` as well; `HLEN`, `EXISTS` and `TYPE` still count it until it is deleted"),
                     Map.entry(
                             "hsetex",
-                            "replicas get `HSET` and `HPEXPIREAT`, so a replica without field TTLs keeps the fields until it gets `HDEL`; such a replica refuses a transaction that sets field TTLs"),
+                            "replicas get `HSET` and `HPEXPIREAT` in one transaction, as for `HINCRBYFLOAT` on a field with a TTL; a replica without field TTLs refuses both"),
                     Map.entry(
                             "psync",
                             "a replica that would lose field TTLs or [data of Redis 8.8](from-redis.md#data-of-redis-88) is refused a full sync; see [field TTLs](from-redis.md#field-ttls)"),

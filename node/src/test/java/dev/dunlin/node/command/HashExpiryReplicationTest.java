@@ -103,7 +103,12 @@ class HashExpiryReplicationTest {
                     () -> replica.call("INFO", "replication").string().contains("status:up"));
             assertThat(pairs(replica, "small")).isEqualTo(pairs(primary, "small"));
             assertThat(pairs(replica, "large")).isEqualTo(pairs(primary, "large"));
-            streamed(primary);
+            // Redis 7.0 refuses HSETEX with a TTL whole, because HPEXPIREAT is in its transaction.
+            primary.call("HSETEX", "refused", "EX", "1000", "FIELDS", "1", "a", "1");
+            primary.call("HSET", "brief", "a", "1");
+            primary.call("HPEXPIRE", "brief", "50", "FIELDS", "1", "a");
+            primary.call("HSETEX", "streamed", "FIELDS", "2", "late", "2", "x", "y");
+            primary.call("HPEXPIRE", "streamed", "30", "FIELDS", "1", "x");
 
             Await.until(
                     "the late write is replicated",
@@ -118,6 +123,7 @@ class HashExpiryReplicationTest {
                     TIMEOUT_MS,
                     () -> pairs(replica, "streamed").equals(pairs(primary, "streamed")));
             assertThat(replica.call("HGETALL", "streamed").elements()).hasSize(2);
+            assertThat(replica.call("EXISTS", "refused").integer()).isZero();
         } finally {
             node.close();
         }

@@ -30,7 +30,6 @@ final class FoundKeys implements IntConsumer {
     /// Removes what the options do not accept, and what has expired.
     void keep(CommandContext ctx, ScanOptions options) {
         int kept = 0;
-        ctx.effects().separately();
         for (int i = 0; i < count; i++) {
             int ref = refs[i];
             if (options.accepts(ctx.entry(ref))

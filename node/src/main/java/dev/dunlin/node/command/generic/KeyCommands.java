@@ -251,7 +251,6 @@ public final class KeyCommands {
 
     private static void randomkey(CommandContext ctx, Args args, ReplyWriter reply) {
         Database database = ctx.database();
-        ctx.effects().separately();
         int expired = 0;
         while (true) {
             int ref = database.random(ctx.random());

@@ -14,9 +14,6 @@ import java.util.List;
 /// Changes the field TTLs of a hash for one command, and logs the outcome: absolute expiry times,
 /// and HDEL for fields that were deleted.
 ///
-/// The effects are logged one by one, never as a transaction. A replica that does not know HPEXPIREAT, such as Redis 7.0, reports
-/// an error for that command and continues, but it would reject a whole transaction that contains it.
-///
 /// Thread: the node's loop; one object per command.
 final class FieldChanges {
     static final byte[] HPEXPIREAT = "HPEXPIREAT".getBytes(UTF_8);
@@ -82,7 +79,6 @@ final class FieldChanges {
         }
         Effects effects = ctx.effects();
         effects.none();
-        effects.separately();
         if (!effects.listening()) {
             return;
         }

@@ -240,7 +240,6 @@ public final class HashCommands {
     /// Logs the field's expiry time as well, because the HSET in the log removes it.
     private static void logTime(CommandContext ctx, Args args, HashValue hash) {
         if (hash.find(args.address(2), args.bytes(2)) && hash.timeMs() != HashValue.NO_TIME) {
-            ctx.effects().separately();
             ctx.effects()
                     .instead(
                             FieldArgs.command(

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// HSETEX: `HSETEX key [FNX|FXX] [EX s|PX ms|EXAT s|PXAT ms|KEEPTTL] FIELDS n field value ...`.
 ///
-/// It is logged as HSET and HPEXPIREAT, so that a replica running Redis 7 gets the fields, although it cannot expire them.
+/// It is logged as HSET and HPEXPIREAT, because Redis 7.4 has field TTLs, but not HSETEX.
 final class HsetexCommand {
     private static final byte[] HSET = "HSET".getBytes(UTF_8);
 
@@ -95,8 +95,6 @@ final class HsetexCommand {
     }
 
     private static void log(CommandContext ctx, Args args, FieldOptions options, HashValue hash) {
-        // Not as a transaction; [FieldChanges] says why.
-        ctx.effects().separately();
         byte[] key = args.copy(1);
         List<byte[]> set = new ArrayList<>(List.of(HSET, key));
         for (int i = options.fields().first(); i < options.fields().end(); i++) {

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// `SETEX k 10 v` depends on when it runs, so the log gets `SET k v PXAT <time>` instead. A handler asks for this with
 /// [#instead]. The rewritten commands are the same as in Redis, so that Redis replicas understand them.
 ///
+/// A handler cannot choose how its effects are grouped. All effects of a data command are one unit (ADR 49).
+///
 /// Thread: owned by the node's loop.
 public final class Effects {
     private static final int OF_CLIENT = -1;
@@ -35,7 +37,7 @@ public final class Effects {
     private @Nullable Args form;
     private boolean replaced;
     private boolean withheld;
-    private boolean separate;
+    private boolean rewritten;
     private boolean message;
     private boolean listening;
 
@@ -51,6 +53,7 @@ public final class Effects {
     /// Logs `command` in place of the command that ran. Further calls add further commands.
     public void instead(byte[]... command) {
         replaced = true;
+        rewritten = true;
         if (listening && !withheld) {
             add(OF_CLIENT, command);
         }
@@ -98,11 +101,6 @@ public final class Effects {
         }
     }
 
-    /// Logs each effect on its own, and not all of them as one unit, because they need not take effect together.
-    public void separately() {
-        separate = true;
-    }
-
     /// Sends the command that ran to replicas, although it has changed nothing: PUBLISH reaches their subscribers that way. The
     /// append-only file does not get it.
     public void message() {
@@ -113,8 +111,9 @@ public final class Effects {
         return message && !withheld;
     }
 
-    public boolean separate() {
-        return separate;
+    /// {@return whether the handler has called [#instead]}
+    public boolean isRewritten() {
+        return rewritten;
     }
 
     /// {@return whether the command itself will not be logged}
@@ -166,7 +165,7 @@ public final class Effects {
         form = null;
         replaced = false;
         withheld = false;
-        separate = false;
+        rewritten = false;
         message = false;
     }
 }
