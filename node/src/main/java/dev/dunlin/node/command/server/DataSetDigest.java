@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.node.command.CommandContext;
+import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.keyspace.ValueKind;
@@ -16,6 +18,7 @@ import dev.dunlin.node.value.array.ArrayCursor;
 import dev.dunlin.node.value.array.ArrayValue;
 import dev.dunlin.node.value.collection.HashValue;
 import dev.dunlin.node.value.collection.ListValue;
+import dev.dunlin.node.value.sketch.TDigest;
 import dev.dunlin.node.value.stream.StreamCursor;
 import dev.dunlin.node.value.stream.StreamId;
 import dev.dunlin.node.value.stream.StreamValue;
@@ -140,7 +143,11 @@ public final class DataSetDigest {
             addElements(digest, values.arrays().open(ref));
         } else if (Entry.kind(entry) == ValueKind.SKETCH) {
             mix(digest, number(TYPE_MODULE));
-            mix(digest, new Native(Entry.value(entry), Entry.valueBytes(entry)));
+            if (ValueKind.sketchType(entry) == SketchType.T_DIGEST) {
+                addNodes(digest, ref);
+            } else {
+                mix(digest, new Native(Entry.value(entry), Entry.valueBytes(entry)));
+            }
         } else if (Entry.kind(entry) == ValueKind.VECTOR_SET) {
             mix(digest, number(TYPE_MODULE));
             addVectors(digest, values.vectorSets().open(ref));
@@ -166,6 +173,22 @@ public final class DataSetDigest {
             }
             mix(digest, new Native(cursor.address(), cursor.bytes()));
         }
+    }
+
+    /// A t-digest counts as queries and files see it, whether or not its new nodes are merged yet.
+    private void addNodes(byte[] digest, int ref) {
+        long entry = keyspace.allocator().address(ref);
+        HeapRoom.require(3L * Entry.valueBytes(entry));
+        TDigest.Nodes nodes = TDigest.merged(Entry.value(entry));
+        var numbers = ByteBuffer.allocate(Double.BYTES * (3 + 2 * nodes.means().length));
+        // The length stands for the compression.
+        numbers.asDoubleBuffer()
+                .put(Entry.valueBytes(entry))
+                .put(nodes.min())
+                .put(nodes.max())
+                .put(nodes.means())
+                .put(nodes.weights());
+        mix(digest, numbers.array());
     }
 
     private void addVectors(byte[] digest, VectorSetValue set) {

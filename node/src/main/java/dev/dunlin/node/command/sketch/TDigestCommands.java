@@ -6,6 +6,7 @@ import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 import static dev.dunlin.node.command.sketch.Sketches.fact;
 import static dev.dunlin.node.command.sketch.Sketches.row;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.dunlin.formats.sketch.TDigestLayout;
 import dev.dunlin.node.command.Command;
@@ -25,6 +26,8 @@ public final class TDigestCommands {
     static final RespError OVERFLOW = RespError.of("ERR T-Digest: overflow detected");
     static final RespError WRONG_KEYWORD = RespError.of("ERR T-Digest: wrong keyword");
     private static final int DEFAULT_COMPRESSION = 100;
+    private static final byte[] QUANTILE = "TDIGEST.QUANTILE".getBytes(US_ASCII);
+    private static final byte[] ZERO = {'0'};
     private static final RespError EXISTS = RespError.of("ERR T-Digest: key already exists");
     private static final RespError NO_KEY = RespError.of("ERR T-Digest: key does not exist");
     static final RespError TOO_LARGE = RespError.of("ERR T-Digest: allocation failed");
@@ -118,6 +121,10 @@ public final class TDigestCommands {
             if (Double.isInfinite(numbers[i])) {
                 throw new CommandException(NOT_FINITE);
             }
+        }
+        if (digest.beginAdding() && ctx.effects().listening()) {
+            // The result depends on when nodes are merged, so replicas and files must merge here too.
+            ctx.effects().before(ctx.database().number(), QUANTILE, args.copy(1), ZERO);
         }
         boolean all = true;
         for (double number : numbers) {

@@ -8,7 +8,6 @@ import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.value.sketch.Distribution;
 import dev.dunlin.node.value.sketch.TDigest;
-import org.jspecify.annotations.Nullable;
 
 /// TDIGEST.QUANTILE and the other questions to t-digests.
 final class TDigestQueries {
@@ -70,7 +69,7 @@ final class TDigestQueries {
                 throw new CommandException(QUANTILE_RANGE);
             }
         }
-        var distribution = new Distribution(digest.nodes());
+        var distribution = distribution(ctx, digest);
         reply.array(shares.length);
         for (double share : shares) {
             reply.number(distribution.quantile(share));
@@ -80,7 +79,7 @@ final class TDigestQueries {
     static void cdf(CommandContext ctx, Args args, ReplyWriter reply) {
         TDigest digest = open(ctx, args, 3, Integer.MAX_VALUE);
         double[] numbers = numbers(args, BAD_CDF);
-        var distribution = new Distribution(digest.nodes());
+        var distribution = distribution(ctx, digest);
         reply.array(numbers.length);
         for (double number : numbers) {
             reply.number(distribution.shareBelow(number));
@@ -97,7 +96,7 @@ final class TDigestQueries {
         if (low >= high) {
             throw new CommandException(CUT_ORDER);
         }
-        reply.number(new Distribution(digest.nodes()).trimmedMean(low, high));
+        reply.number(distribution(ctx, digest).trimmedMean(low, high));
     }
 
     static void rank(CommandContext ctx, Args args, ReplyWriter reply) {
@@ -123,15 +122,17 @@ final class TDigestQueries {
             } else if (number > digest.max()) {
                 reply.integer(reverse ? -1 : size);
             } else {
-                distribution = distribution(digest, distribution);
+                distribution = distribution == null ? distribution(ctx, digest) : distribution;
                 double below = distribution.shareBelow(number) * size;
                 reply.integer(reverse ? size - roundHalfUp(below) : roundHalfDown(below));
             }
         }
     }
 
-    private static Distribution distribution(TDigest digest, @Nullable Distribution known) {
-        return known == null ? new Distribution(digest.nodes()) : known;
+    /// A client of a replica must not merge the digest, because the primary does not learn of that.
+    private static Distribution distribution(CommandContext ctx, TDigest digest) {
+        boolean merges = ctx.client().fromPrimary() || ctx.services().mayExpire();
+        return new Distribution(merges ? digest.nodes() : digest.peekNodes());
     }
 
     private static long roundHalfUp(double rank) {
@@ -170,7 +171,7 @@ final class TDigestQueries {
             } else if (rank >= size) {
                 reply.number(reverse ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY);
             } else {
-                distribution = distribution(digest, distribution);
+                distribution = distribution == null ? distribution(ctx, digest) : distribution;
                 double from = reverse ? size - rank - 1 : rank;
                 reply.number(distribution.byRank(from, (double) size));
             }

@@ -161,6 +161,19 @@ public final class TDigest extends SketchValue {
         return firstNodes(mergedNodes());
     }
 
+    /// {@return the same nodes as [#nodes], without changing the digest}
+    public Nodes peekNodes() {
+        return isMergeDue(value()) ? merged(value()) : firstNodes(mergedNodes());
+    }
+
+    /// Prepares for [#add]. A running snapshot may write the digest now, which merges it.
+    ///
+    /// @return whether a query or a snapshot has merged the digest since the last number was added
+    public boolean beginAdding() {
+        beforeChange();
+        return newNodes() == 0 && mergedNodes() > 0;
+    }
+
     /// {@return the same nodes for another digest, with a single number that is not merged}
     public Nodes allNodes() {
         beforeChange();
@@ -206,23 +219,49 @@ public final class TDigest extends SketchValue {
         return copy;
     }
 
-    /// Two neighbours become one node if that one's weight is small enough for its place: heavy nodes are allowed in the middle.
+    private static double real(long value, int field) {
+        return Double.longBitsToDouble(number(value, field));
+    }
+
+    /// {@return whether there are new nodes to merge} As in RedisBloom, a single number is not merged.
+    private static boolean isMergeDue(long value) {
+        return number(value, NEW) > 0 && real(value, MERGED_WEIGHT) + real(value, NEW_WEIGHT) > 1;
+    }
+
     private static void merge(long value) {
-        double size =
-                Double.longBitsToDouble(number(value, MERGED_WEIGHT))
-                        + Double.longBitsToDouble(number(value, NEW_WEIGHT));
-        if (number(value, NEW) == 0 || size <= 1) {
+        if (!isMergeDue(value)) {
             return;
         }
-        int count = (int) (number(value, MERGED) + number(value, NEW));
+        Nodes nodes = merged(value);
+        long count = number(value, MERGED) + number(value, NEW);
         long meansAt = value + NODES;
         long weightsAt = meansAt + 8 * number(value, ROOM);
-        double[] means = doubles(meansAt, count);
-        double[] weights = doubles(weightsAt, count);
+        Memory.fill(meansAt, 8 * count, (byte) 0);
+        Memory.fill(weightsAt, 8 * count, (byte) 0);
+        for (int i = 0; i < nodes.means().length; i++) {
+            Memory.putLong(meansAt + 8L * i, Double.doubleToRawLongBits(nodes.means()[i]));
+            Memory.putLong(weightsAt + 8L * i, Double.doubleToRawLongBits(nodes.weights()[i]));
+        }
+        put(value, MERGED, nodes.means().length);
+        put(value, MERGED_WEIGHT, Double.doubleToRawLongBits(nodes.size()));
+        put(value, NEW, 0);
+        put(value, NEW_WEIGHT, 0);
+        put(value, MERGES, number(value, MERGES) + 1);
+    }
+
+    /// {@return all nodes of the value at this address, as they would be after a merge} The value does not change.
+    ///
+    /// Two neighbours become one node if that one's weight is small enough for its place: heavy nodes are allowed in the middle.
+    public static Nodes merged(long value) {
+        double size = real(value, MERGED_WEIGHT) + real(value, NEW_WEIGHT);
+        int count = (int) (number(value, MERGED) + number(value, NEW));
+        double[] means = doubles(value + NODES, count);
+        double[] weights = doubles(value + NODES + 8 * number(value, ROOM), count);
+        if (!isMergeDue(value)) {
+            return new Nodes(means, weights, size, real(value, MIN), real(value, MAX));
+        }
         NodeSort.sort(means, weights);
-        double normalizer =
-                Double.longBitsToDouble(number(value, COMPRESSION))
-                        / (2 * Math.PI * size * Math.log(size));
+        double normalizer = real(value, COMPRESSION) / (2 * Math.PI * size * Math.log(size));
         int last = 0;
         double before = 0;
         for (int i = 1; i < count; i++) {
@@ -240,17 +279,12 @@ public final class TDigest extends SketchValue {
                 means[last] = means[i];
             }
         }
-        Arrays.fill(means, last + 1, count, 0);
-        Arrays.fill(weights, last + 1, count, 0);
-        for (int i = 0; i < count; i++) {
-            Memory.putLong(meansAt + 8L * i, Double.doubleToRawLongBits(means[i]));
-            Memory.putLong(weightsAt + 8L * i, Double.doubleToRawLongBits(weights[i]));
-        }
-        put(value, MERGED, last + 1);
-        put(value, MERGED_WEIGHT, Double.doubleToRawLongBits(size));
-        put(value, NEW, 0);
-        put(value, NEW_WEIGHT, 0);
-        put(value, MERGES, number(value, MERGES) + 1);
+        return new Nodes(
+                Arrays.copyOf(means, last + 1),
+                Arrays.copyOf(weights, last + 1),
+                size,
+                real(value, MIN),
+                real(value, MAX));
     }
 
     /// Sorts nodes by their means. Nodes with the same mean must come in the order that RedisBloom gives them, because it decides
