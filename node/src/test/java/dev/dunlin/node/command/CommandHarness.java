@@ -64,6 +64,10 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     final CommandContext context;
     public final CommandRunner runner;
     final List<String> log = new ArrayList<>();
+
+    /// Gets each record of the log as a replica would, with its SELECT, MULTI and EXEC.
+    Consumer<List<String>> onRecord = _ -> {};
+
     public boolean mayExpire = true;
     ByteBufAllocator replyMemory = PooledByteBufAllocator.DEFAULT;
     public long nowMs = START_MS;
@@ -271,6 +275,8 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
     }
 
     private final class Recorder implements WriteLog {
+        private int selected;
+
         @Override
         public boolean isActive() {
             return true;
@@ -288,6 +294,11 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
                 words.add(new String(word, ISO_8859_1));
             }
             log.add(database + ": " + String.join(" ", words));
+            if (database != selected) {
+                selected = database;
+                onRecord.accept(List.of("SELECT", Integer.toString(database)));
+            }
+            onRecord.accept(words);
         }
 
         @Override
@@ -298,11 +309,13 @@ public final class CommandHarness implements AutoCloseable, NodeServices {
         @Override
         public void beginUnit(int database) {
             log.add("MULTI");
+            onRecord.accept(List.of("MULTI"));
         }
 
         @Override
         public void endUnit() {
             log.add("EXEC");
+            onRecord.accept(List.of("EXEC"));
         }
 
         @Override

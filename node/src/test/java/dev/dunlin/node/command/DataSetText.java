@@ -107,7 +107,7 @@ final class DataSetText {
         return "";
     }
 
-    private static String stream(Reply info, Detail detail) {
+    static String stream(Reply info, Detail detail) {
         Reply kept = StreamDifferences.without(info, Set.of("radix-tree-nodes", "radix-tree-keys"));
         if (detail != Detail.EXACT) {
             kept =
