@@ -155,8 +155,7 @@ final class LogCuts implements AutoCloseable {
         node.keyspace
                 .libraries()
                 .byName()
-                .forEach((name, code) ->
-                        state.put("library " + name, "" + Arrays.hashCode(code)));
+                .forEach((name, code) -> state.put("library " + name, "" + Arrays.hashCode(code)));
         return state;
     }
 

@@ -48,7 +48,8 @@ class WholeCommandsTest {
     }
 
     @Test
-    void givenRandomCommandsAndExpiry_whenTheLogIsCutAtEachRecord_thenEachIsAppliedWholeOrNotAtAll() {
+    void
+            givenRandomCommandsAndExpiry_whenTheLogIsCutAtEachRecord_thenEachIsAppliedWholeOrNotAtAll() {
         List<Family> families =
                 Stream.concat(
                                 Stream.of(CommandGenerator.values())

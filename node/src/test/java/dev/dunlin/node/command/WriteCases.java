@@ -19,8 +19,11 @@ final class WriteCases {
                     "topk.count");
 
     /// Other commands that a [CommandHarness] cannot run.
-    static final Set<String> NEED_A_NODE = Set.of(("client|pause client|unpause config|resetstat failover hello info memory|doctor memory|malloc-stats"
- + " memory|stats psync replconf replicaof role shutdown slaveof sync wait waitaof").split(" ", -1));
+    static final Set<String> NEED_A_NODE =
+            Set.of(
+                    ("client|pause client|unpause config|resetstat failover hello info memory|doctor memory|malloc-stats"
+                                    + " memory|stats psync replconf replicaof role shutdown slaveof sync wait waitaof")
+                            .split(" ", -1));
 
     /// Each line starts with an empty data set.
     private static final String LINES =

@@ -123,7 +123,8 @@ public final class TDigestCommands {
             }
         }
         if (digest.beginAdding() && ctx.effects().listening()) {
-            // The result depends on when nodes are merged, so replicas and files must merge here too.
+            // The result depends on when nodes are merged, so replicas and files must merge here
+            // too.
             ctx.effects().before(ctx.database().number(), QUANTILE, args.copy(1), ZERO);
         }
         boolean all = true;

@@ -219,9 +219,17 @@ class HashExpiryCommandsTest {
         assertThat(logOf("HGETEX h EX 10 FIELDS 2 a b"))
                 .containsExactly("0: HPEXPIREAT h " + at + " FIELDS 2 a b");
         assertThat(logOf("HSETEX h EX 10 FIELDS 2 a 1 x 2"))
-                .containsExactly("MULTI", "0: HSET h a 1 x 2", "0: HPEXPIREAT h " + at + " FIELDS 2 a x", "EXEC");
+                .containsExactly(
+                        "MULTI",
+                        "0: HSET h a 1 x 2",
+                        "0: HPEXPIREAT h " + at + " FIELDS 2 a x",
+                        "EXEC");
         assertThat(logOf("HSETEX h KEEPTTL FIELDS 2 a 2 y 2"))
-                .containsExactly("MULTI", "0: HSET h a 2 y 2", "0: HPEXPIREAT h " + at + " FIELDS 1 a", "EXEC");
+                .containsExactly(
+                        "MULTI",
+                        "0: HSET h a 2 y 2",
+                        "0: HPEXPIREAT h " + at + " FIELDS 1 a",
+                        "EXEC");
         assertThat(logOf("HSETEX h FIELDS 1 a 3")).containsExactly("0: HSET h a 3");
         assertThat(said("HTTL h FIELDS 1 a")).isEqualTo("-1");
         assertThat(logOf("HSETEX h PXAT 1 FIELDS 2 a 3 none 4"))
@@ -229,7 +237,11 @@ class HashExpiryCommandsTest {
         call("HSET", "h", "f", "1.5");
         said("HEXPIRE h 10 FIELDS 1 f");
         assertThat(logOf("HINCRBYFLOAT h f 1"))
-                .containsExactly("MULTI", "0: HSET h f 2.5", "0: HPEXPIREAT h " + at + " FIELDS 1 f", "EXEC");
+                .containsExactly(
+                        "MULTI",
+                        "0: HSET h f 2.5",
+                        "0: HPEXPIREAT h " + at + " FIELDS 1 f",
+                        "EXEC");
         assertThat(logOf("HGETDEL h FIELDS 3 f none b")).containsExactly("0: HDEL h f b");
     }
 
