@@ -27,6 +27,7 @@ public record Finding(
         NODE_UNREACHABLE,
         NODE_FAILED,
         REPLICA_LINK_DOWN,
+        REPLICA_NOT_A_MEMBER,
         SHARD_WITHOUT_REPLICA,
         PRIMARY_WITHOUT_SLOTS,
         SHARED_HOST,

@@ -31,6 +31,7 @@ final class NodeChecks {
         checks.damagedFiles();
         if (!changing) {
             checks.storedVersions();
+            checks.outsideReplicas();
         }
         return checks.findings;
     }
@@ -71,6 +72,32 @@ final class NodeChecks {
                                         + snapshot.placeOf(primary).zone(),
                                 remedy + " (in another zone)"));
             }
+        }
+    }
+
+    private void outsideReplicas() {
+        for (ClusterNode node : topology.nodes()) {
+            outsideReplicas(
+                    node,
+                    "replicas_refused",
+                    "is refused its writes, but may still serve old data to old users");
+            outsideReplicas(
+                    node,
+                    "replicas_outside_cluster",
+                    "receives its writes, but does not count as a copy");
+        }
+    }
+
+    private void outsideReplicas(ClusterNode node, String field, String consequence) {
+        String addresses = snapshot.infoOf(node).get(field);
+        if (addresses != null) {
+            findings.add(
+                    new Finding(
+                            Finding.Check.REPLICA_NOT_A_MEMBER,
+                            Finding.Severity.INFO,
+                            "node " + node.name(),
+                            addresses + " is not in the cluster and " + consequence,
+                            "stop that server if it was removed; if it is a member, set its replica-announce-ip and replica-announce-port"));
         }
     }
 

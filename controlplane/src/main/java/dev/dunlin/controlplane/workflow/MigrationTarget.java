@@ -15,6 +15,7 @@ import dev.dunlin.controlplane.topology.HostPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The shard that keys migrate to, and whether it can keep them: all its nodes need room, and its
@@ -26,6 +27,8 @@ import java.util.regex.Pattern;
 record MigrationTarget(HostPort primary, List<Replica> replicas, boolean lossless) {
     /// A replica acknowledges once a second.
     private static final Pattern IN_SYNC = Pattern.compile("state=online,.*lag=[0-2](,|$)");
+
+    private static final Pattern ADDRESS = Pattern.compile("ip=([^,]*),port=(\\d+),");
 
     /// @param linkUp whether it answered, and said that it is connected to its primary
     record Replica(String name, long limitBytes, boolean linkUp) {}
@@ -84,7 +87,8 @@ record MigrationTarget(HostPort primary, List<Replica> replicas, boolean lossles
                 info.entrySet().stream()
                         .filter(field ->
                                 field.getKey().startsWith("slave")
-                                        && IN_SYNC.matcher(field.getValue()).find())
+                                        && IN_SYNC.matcher(field.getValue()).find()
+                                        && !isOutsider(field.getValue(), info))
                         .count();
         if (inSync < replicas.size()) {
             throw new NodeException(
@@ -92,6 +96,15 @@ record MigrationTarget(HostPort primary, List<Replica> replicas, boolean lossles
                     Reason.REPLICA_NOT_IN_SYNC,
                     "only " + inSync + " of its " + replicas.size() + " replicas are in sync");
         }
+    }
+
+    /// {@return whether a replica's line of INFO is that of a tool, or of a server outside the cluster}
+    private static boolean isOutsider(String line, Map<String, String> info) {
+        Matcher address = ADDRESS.matcher(line);
+        return address.lookingAt()
+                && (address.group(2).equals("0")
+                        || List.of(info.getOrDefault("replicas_outside_cluster", "").split(",", -1))
+                                .contains(address.group(1) + ":" + address.group(2)));
     }
 
     /// `memory` is the primary's.

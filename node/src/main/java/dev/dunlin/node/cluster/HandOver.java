@@ -130,22 +130,20 @@ public final class HandOver {
         return giveUp(hope ? "no replica is in sync" : "there is no replica that could take over");
     }
 
-    /// {@return the replica's offset, or [#NO_SYNC]} This is the offset that it has acknowledged. When it connects from another
-    /// address than the one it announces, as behind a Kubernetes Service, we cannot tell which of several connections belongs to
-    /// it. Then its offset on the cluster bus counts, which arrives later.
+    /// {@return the replica's offset, or [#NO_SYNC]} This is the offset that it has acknowledged. A replica that states no node id and
+    /// has a translated address may not be matched with its connection. Then its offset on the cluster bus counts, which arrives later.
     private static long reached(NodeView node, Collection<ReplicaProgress> replicas) {
+        boolean unmatched = false;
         for (ReplicaProgress replica : replicas) {
-            if (replicas.size() == 1
-                    || ((replica.port() == node.address().port()
-                                    || replica.port() == node.address().secondaryPort())
-                            && replica.ip().equals(node.address().ip()))) {
+            if (node.id().equals(replica.node())) {
                 return replica.state() == ReplicaState.ONLINE
                                 || replica.state() == ReplicaState.AWAIT_ACK
                         ? replica.ackOffset()
                         : NO_SYNC;
             }
+            unmatched |= replica.node() == null && replica.port() != 0;
         }
-        return replicas.isEmpty() ? NO_SYNC : node.offset();
+        return unmatched ? node.offset() : NO_SYNC;
     }
 
     private Step giveUp(String reason) {

@@ -67,7 +67,7 @@ public final class SlotHandOver {
         if (member == null || !rules.isUnderWay()) {
             return End.KEPT;
         }
-        return switch (rules.next(member.view(), replication.acks().replicas(), steadyMs)) {
+        return switch (rules.next(member.view(), replication.acks().connections(), steadyMs)) {
             case HandOver.Step.Wait _ -> End.UNDER_WAY;
             case HandOver.Step.Ask(NodeView replica) -> {
                 ask(replica);

@@ -395,6 +395,16 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
         return allowed;
     }
 
+    /// A replica does not know the commit offset.
+    @Override
+    public long exportableOffset() {
+        boolean all =
+                !view.lossless()
+                        || replication.isReplica()
+                        || tracker.committed() >= log.effectsOffset();
+        return all ? Long.MAX_VALUE : tracker.committed();
+    }
+
     /// The replies that this commits are sent at the end of the turn.
     @Override
     public void acknowledged(ReplicaIdentity replica, long offset) {

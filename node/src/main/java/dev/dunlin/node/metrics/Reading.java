@@ -93,7 +93,7 @@ public record Reading(
             long offset = replication.log().offset();
             long lagBytes = 0;
             long silentMs = 0;
-            for (ReplicaProgress replica : replication.acks().replicas()) {
+            for (ReplicaProgress replica : replication.acks().connections()) {
                 if (replica.state() == ReplicaState.ONLINE && replica.ackOffset() > 0) {
                     lagBytes = Math.max(lagBytes, offset - replica.ackOffset());
                     silentMs = Math.max(silentMs, replica.lagMs(steadyMs));
@@ -103,7 +103,7 @@ public record Reading(
                     replication.isReplica(),
                     replication.linkState(),
                     offset,
-                    replication.acks().replicas().size(),
+                    replication.acks().connections().size(),
                     lagBytes,
                     silentMs,
                     replication.syncStatus(),

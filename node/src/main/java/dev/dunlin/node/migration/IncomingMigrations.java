@@ -17,8 +17,6 @@ import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.replication.AckWaits;
-import dev.dunlin.node.replication.ReplicaProgress;
-import dev.dunlin.node.replication.ReplicaState;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -300,12 +298,10 @@ final class IncomingMigrations {
             if (inSync.isLossless()) {
                 return inSync.isCommitting() && inSync.isCommitted(written);
             }
-            List<ReplicaProgress> online =
-                    acks.replicas().stream()
-                            .filter(replica -> replica.state() == ReplicaState.ONLINE)
-                            .toList();
-            return online.size() >= cluster.view().myReplicas().size()
-                    && online.stream().allMatch(replica -> replica.ackOffset() >= offset);
+            // A replica may be connected before the cluster bus has announced its role.
+            return acks.allOnlineHave(offset)
+                    && cluster.view().myReplicas().stream()
+                            .allMatch(replica -> acks.hasAcked(replica.id(), offset));
         };
     }
 

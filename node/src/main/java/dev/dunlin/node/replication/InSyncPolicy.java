@@ -38,6 +38,12 @@ public interface InSyncPolicy {
         return true;
     }
 
+    /// {@return how much of the log may leave the shard, because no failover can discard it} It is `Long.MAX_VALUE` if that is
+    /// all of it, and negative while nothing is committed.
+    default long exportableOffset() {
+        return Long.MAX_VALUE;
+    }
+
     default void acknowledged(ReplicaIdentity replica, long offset) {}
 
     default void disconnected(ReplicaIdentity replica) {}

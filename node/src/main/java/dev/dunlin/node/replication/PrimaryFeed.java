@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
 /// much memory that may take. Bytes are sent only while the socket accepts them, so a slow replica keeps chunks of the log in
 /// memory and has no queue of its own.
 ///
+/// A reader outside a lossless shard gets only committed writes. The log stops at the commit offset, and the last slice of the
+/// data set waits until all writes in it are committed (ADR 49).
+///
 /// It is a handler in the connection's pipeline only to learn when the socket becomes writable and when it closes. The server
 /// parses what the replica sends, like the commands of any client, and calls [#onAck].
 ///
@@ -52,6 +55,17 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
     private @Nullable LogReader reader;
     private OptionalLong sharedOffset = OptionalLong.empty();
     private boolean closed;
+
+    /// The offset that must be committed before the data set is complete.
+    private long snapshotOffset;
+
+    /// The latest slice of the data set, while that offset is not committed.
+    private @Nullable ByteBuf heldSlice;
+
+    /// What to do when the held slice has been sent, if it is the last one.
+    private @Nullable Runnable afterHeldSlice;
+
+    private boolean logAwaitsCommit;
 
     PrimaryFeed(
             Channel channel,
@@ -101,6 +115,7 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
 
     /// Tells the replica at which offset its snapshot was taken, and keeps the log from there on.
     void announce(SnapshotCut cut, ReplicationLog log, LogReaderLimit limit) {
+        snapshotOffset = Math.min(cut.offset(), log.effectsOffset());
         if (progress.sendsAcks()) {
             String shared = sharedOffset.isPresent() ? " " + sharedOffset.getAsLong() : "";
             sendLine("+FULLRESYNC " + cut.id() + " " + cut.offset() + shared);
@@ -122,6 +137,48 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
 
     /// Sends a slice of the data set, and takes ownership of it.
     void sendSnapshot(ByteBuf slice) {
+        if (closed || !slice.isReadable()) {
+            slice.release();
+            return;
+        }
+        sendHeldSlice();
+        if (sendableOffset() < snapshotOffset) {
+            heldSlice = slice;
+        } else {
+            sendSlice(slice);
+        }
+    }
+
+    private long sendableOffset() {
+        return options.isOutsideShard() ? host.inSync().exportableOffset() : Long.MAX_VALUE;
+    }
+
+    private void sendHeldSlice() {
+        ByteBuf held = heldSlice;
+        if (held != null) {
+            heldSlice = null;
+            sendSlice(held);
+        }
+    }
+
+    /// {@return whether the end of the data set waits for a commit}
+    boolean awaitsCommit() {
+        return afterHeldSlice != null;
+    }
+
+    /// Sends what has waited for a commit, if that has happened.
+    void sendCommitted() {
+        Runnable end = afterHeldSlice;
+        if (end != null && sendableOffset() >= snapshotOffset) {
+            afterHeldSlice = null;
+            sendHeldSlice();
+            end.run();
+        } else if (logAwaitsCommit) {
+            pump();
+        }
+    }
+
+    private void sendSlice(ByteBuf slice) {
         stats.bytesSent += slice.readableBytes();
         socket.send(slice);
         // The socket has accepted the slices before this one, so the replica is alive.
@@ -134,6 +191,11 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
     /// @param marked whether a mark ends the data set. The replica might take the next bytes for data, so nothing may
     ///     follow before its first ACK
     void endSnapshot(boolean marked) {
+        if (heldSlice != null) {
+            afterHeldSlice = () -> endSnapshot(marked);
+            sendCommitted();
+            return;
+        }
         if (options.rdbOnly()) {
             socket.closeAfterWrites();
             return;
@@ -181,6 +243,11 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext ctx) {
         if (!closed) {
             closed = true;
+            afterHeldSlice = null;
+            if (heldSlice != null) {
+                heldSlice.release();
+                heldSlice = null;
+            }
             if (reader != null) {
                 reader.close();
                 reader = null;
@@ -234,8 +301,10 @@ public final class PrimaryFeed extends ChannelInboundHandlerAdapter {
             return;
         }
         boolean written = false;
-        while (socket.writable()) {
-            ByteBuf slice = from.next(SLICE_BYTES);
+        long sendable = sendableOffset();
+        logAwaitsCommit = sendable != Long.MAX_VALUE;
+        while (socket.writable() && from.offset() < sendable) {
+            ByteBuf slice = from.next((int) Math.min(SLICE_BYTES, sendable - from.offset()));
             if (slice == null) {
                 break;
             }

@@ -130,6 +130,7 @@ public final class PsyncHandshake {
     private State state = State.AWAIT_CONNECTION;
     private long lastHeardMs;
     private @Nullable ReplicaIdentity member;
+    private @Nullable NodeId ownId;
 
     /// @param primaryId the node id that the primary must have; empty outside a cluster
     /// @param timeoutMs `repl-timeout`
@@ -147,8 +148,9 @@ public final class PsyncHandshake {
         this.lastHeardMs = startedMs;
     }
 
-    /// Tells the primary who this node is in lossless mode. Call this before the first event.
-    void introduce(@Nullable ReplicaIdentity asMember) {
+    /// Tells the primary who this node is in its cluster, and in lossless mode. Call this before the first event.
+    void introduce(@Nullable NodeId asNode, @Nullable ReplicaIdentity asMember) {
+        ownId = asNode;
         member = asMember;
     }
 
@@ -242,6 +244,9 @@ public final class PsyncHandshake {
                         ReplicaOptions.RDB_14,
                         "version",
                         VALKEY_VERSION));
+        if (ownId != null) {
+            actions.add(replconf(ReplicaOptions.OWN_NODE_ID, ownId.value()));
+        }
         if (member != null) {
             actions.add(replconf(ReplicaIdentity.OPTION, member.toString()));
         }

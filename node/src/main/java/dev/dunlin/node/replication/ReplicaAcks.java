@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.clusterbus.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -8,21 +9,54 @@ import java.util.List;
 /// The attached replicas of this node, and how many of them meet a condition: for WAIT, WAITAOF,
 /// `min-replicas-to-write` and `repl-timeout`.
 ///
+/// In a cluster only its nodes are replicas, because nothing else can be elected. Backups, sync tools and other servers are only
+/// [#connections].
+///
 /// Thread: the node's loop.
 public final class ReplicaAcks {
+    private final List<ReplicaProgress> connections = new ArrayList<>();
     private final List<ReplicaProgress> replicas = new ArrayList<>();
 
     /// A replica attached.
     public void add(ReplicaProgress replica) {
+        connections.add(replica);
         replicas.add(replica);
     }
 
     /// A replica has disconnected.
     public void remove(ReplicaProgress replica) {
+        connections.remove(replica);
         replicas.remove(replica);
     }
 
-    /// {@return all replicas, in the order they attached}
+    /// Lets only the connections with a [ReplicaProgress#node] count.
+    void countOnlyMembers() {
+        replicas.clear();
+        connections.stream().filter(replica -> replica.node() != null).forEach(replicas::add);
+    }
+
+    /// {@return everything that reads the log or a snapshot, in the order they attached}
+    public List<ReplicaProgress> connections() {
+        return Collections.unmodifiableList(connections);
+    }
+
+    /// {@return whether every online replica has acknowledged `offset`}
+    public boolean allOnlineHave(long offset) {
+        return replicas.stream()
+                .allMatch(replica ->
+                        replica.state() != ReplicaState.ONLINE || replica.ackOffset() >= offset);
+    }
+
+    /// {@return whether this node of the cluster is online, and has acknowledged `offset`}
+    public boolean hasAcked(NodeId node, long offset) {
+        return replicas.stream()
+                .anyMatch(replica ->
+                        node.equals(replica.node())
+                                && replica.state() == ReplicaState.ONLINE
+                                && replica.ackOffset() >= offset);
+    }
+
+    /// {@return the connections that count as copies of the data, in the order they attached}
     public List<ReplicaProgress> replicas() {
         return Collections.unmodifiableList(replicas);
     }

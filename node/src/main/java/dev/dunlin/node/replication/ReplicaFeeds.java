@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.NodeAddress;
+import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.formats.replication.SnapshotSink;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +42,12 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
     private final ReplicaAcks acks = new ReplicaAcks();
     private final List<PrimaryFeed> feeds = new ArrayList<>();
     private final List<PrimaryFeed> waiting = new ArrayList<>();
+    private final MemberMatching members = new MemberMatching(ReplicaFeeds::isHostOf);
+    private final RefusedReplicas refused = new RefusedReplicas();
+
+    /// Null outside a cluster.
+    private @Nullable ClusterView cluster;
+
     private @Nullable FullSync running;
     private long waitingSinceMs;
 
@@ -48,6 +59,48 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
 
     ReplicaAcks acks() {
         return acks;
+    }
+
+    void clusterChanged(ClusterView view) {
+        cluster = view;
+        refused.clusterChanged(view);
+        matchMembers();
+    }
+
+    /// Decides which connections count, and closes those of nodes that have left the cluster.
+    private void matchMembers() {
+        ClusterView view = cluster;
+        if (view == null || feeds.isEmpty()) {
+            return;
+        }
+        List<ReplicaProgress> removed = members.match(view, state.log().offset());
+        acks.countOnlyMembers();
+        removed.forEach(replica -> drop(replica, "removed_from_cluster"));
+    }
+
+    /// {@return whether the replica has stated the id of a node that is not in this cluster}
+    boolean refusesNode(Channel channel, ReplicaOptions options) {
+        NodeId node = options.nodeId();
+        if (cluster == null || node == null || MemberMatching.isMember(cluster, node)) {
+            return false;
+        }
+        String address = ip(channel, options) + ":" + options.listeningPort();
+        if (refused.add(node, address, host.steadyMs())) {
+            LOG.warn("sync refused: not a node of this cluster replica={} node={}", address, node);
+        }
+        return true;
+    }
+
+    List<String> refusedAddresses() {
+        return refused.addresses(host.steadyMs());
+    }
+
+    /// Sends what has waited for a commit. Called at the end of each turn.
+    void sendCommitted() {
+        // A feed that is closed leaves the list.
+        for (int i = 0; i < feeds.size(); i++) {
+            feeds.get(i).sendCommitted();
+        }
     }
 
     /// Answers PSYNC.
@@ -112,16 +165,25 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         return feed;
     }
 
+    private static boolean isHostOf(String host, NodeAddress address) {
+        byte[] ip = NetUtil.createByteArrayFromIpAddressString(host);
+        return ip == null
+                ? host.equalsIgnoreCase(address.hostname())
+                : Arrays.equals(ip, NetUtil.createByteArrayFromIpAddressString(address.ip()));
+    }
+
+    private static String ip(Channel channel, ReplicaOptions options) {
+        return options.ipAddress()
+                .orElseGet(() ->
+                        channel.remoteAddress() instanceof InetSocketAddress address
+                                ? address.getAddress().getHostAddress()
+                                : "");
+    }
+
     private PrimaryFeed open(Channel channel, ReplicaOptions options, boolean sendsAcks) {
-        String ip =
-                options.ipAddress()
-                        .orElseGet(() ->
-                                channel.remoteAddress() instanceof InetSocketAddress address
-                                        ? address.getAddress().getHostAddress()
-                                        : "");
         ReplicaProgress progress =
                 new ReplicaProgress(
-                        ip,
+                        ip(channel, options),
                         options.listeningPort(),
                         sendsAcks,
                         ReplicaState.WAIT_SNAPSHOT,
@@ -129,6 +191,10 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         PrimaryFeed feed = new PrimaryFeed(channel, options, progress, host, state.stats(), this);
         feeds.add(feed);
         acks.add(progress);
+        if (options.mayBeMember()) {
+            members.attached(progress, options.nodeId(), state.log().offset());
+        }
+        matchMembers();
         return feed;
     }
 
@@ -271,13 +337,14 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         }
     }
 
-    void drop(ReplicaProgress replica) {
+    void drop(ReplicaProgress replica, String reason) {
         for (PrimaryFeed feed : List.copyOf(feeds)) {
             if (feed.progress() == replica) {
                 LOG.warn(
-                        "replica dropped replica={}:{} reason=silent",
+                        "replica dropped replica={}:{} reason={}",
                         replica.ip(),
-                        replica.port());
+                        replica.port(),
+                        feed.awaitsCommit() ? "no_commit" : reason);
                 feed.close();
             }
         }
@@ -302,6 +369,7 @@ final class ReplicaFeeds implements PrimaryFeed.Owner {
         feeds.remove(feed);
         waiting.remove(feed);
         acks.remove(feed.progress());
+        members.detached(feed.progress(), state.log().offset());
         ReplicaIdentity identity = feed.options().identity();
         if (identity != null
                 && feeds.stream().noneMatch(other -> identity.equals(other.options().identity()))) {

@@ -137,6 +137,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
             ReplicationHost host,
             EventLoop loop,
             Owner owner,
+            @Nullable NodeId ownId,
             Optional<NodeId> primaryId,
             PsyncRequest request) {
         this.state = state;
@@ -149,7 +150,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
                 new PsyncHandshake(
                         config.identity(), primaryId, request, config.timeoutMs(), host.steadyMs());
         this.primaryId = primaryId;
-        handshake.introduce(identity());
+        handshake.introduce(ownId, identity());
     }
 
     private @Nullable ReplicaIdentity identity() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.clusterbus.model.NodeId;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -20,6 +21,9 @@ public final class ReplicaOptions {
     /// Capability of Redis since 8.0, which tells its version.
     private static final String RDB_CHANNEL = "rdb-channel-repl";
 
+    /// The option with which a replica in a cluster states its own node id, as in Valkey 9.
+    static final String OWN_NODE_ID = "set-cluster-node-id";
+
     private static final int IP_CHARACTERS_MAX = 255;
 
     /// The first version of Valkey with hash fields that expire. Only Valkey and Dunlin tell their version.
@@ -36,6 +40,7 @@ public final class ReplicaOptions {
     private int valkeyVersion;
     private boolean inCluster;
     private @Nullable ReplicaIdentity identity;
+    private @Nullable NodeId nodeId;
 
     /// Processes `option value` pairs.
     ///
@@ -77,6 +82,12 @@ public final class ReplicaOptions {
                         value.equalsIgnoreCase(FIELD_TIMES) || value.equalsIgnoreCase(RDB_CHANNEL);
             }
             case ReplicaIdentity.OPTION -> identity = ReplicaIdentity.parse(value);
+            case OWN_NODE_ID -> {
+                nodeId = NodeId.parse(value);
+                if (nodeId == null) {
+                    return Optional.of("ERR invalid node id");
+                }
+            }
             case "version" -> valkeyVersion = majorVersion(value);
             case "rdb-only" -> {
                 return acceptRdbOnly(value);
@@ -201,6 +212,22 @@ public final class ReplicaOptions {
     /// {@return whether it is a node of this cluster, which may be elected}
     boolean isInCluster() {
         return inCluster;
+    }
+
+    /// {@return the node id that it has stated, or null}
+    @Nullable NodeId nodeId() {
+        return identity != null ? identity.member().node() : nodeId;
+    }
+
+    /// {@return whether it may be a node of the cluster} Tools announce no port. In a cluster, the Dunlin releases that announce
+    /// [#RDB_14] also name their primary.
+    boolean mayBeMember() {
+        return nodeId() != null || (listeningPort != 0 && isServer() && (inCluster || !readsRdb14));
+    }
+
+    /// {@return whether it cannot be in the in-sync set of a lossless shard, so that no commit waits for it}
+    boolean isOutsideShard() {
+        return !inCluster && identity == null;
     }
 
     /// {@return who it is in lossless mode, as it has said last; or null}

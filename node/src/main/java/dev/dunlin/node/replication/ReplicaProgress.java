@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.clusterbus.model.NodeId;
+import org.jspecify.annotations.Nullable;
+
 /// What a primary knows about one replica: its replication offset, and when it was last heard from.
 ///
 /// Thread: the node's loop.
@@ -18,6 +21,7 @@ public final class ReplicaProgress {
     private long stateSinceMs;
     private long transferMs;
     private long tookMs;
+    private @Nullable NodeId node;
 
     /// @param ip the announced address, or else the one it connects from
     /// @param port the announced listening port, 0 if there is none
@@ -102,6 +106,15 @@ public final class ReplicaProgress {
     /// {@return time since it was last heard from; INFO's `lag` is this in seconds}
     public long lagMs(long steadyMs) {
         return Math.max(0, steadyMs - heardMs);
+    }
+
+    /// {@return the node of the cluster that it is, or null} [MemberMatching] decides that.
+    public @Nullable NodeId node() {
+        return node;
+    }
+
+    public void node(@Nullable NodeId matched) {
+        node = matched;
     }
 
     /// {@return its address}

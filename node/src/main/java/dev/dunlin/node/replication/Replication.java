@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.formats.replication.SnapshotSink;
@@ -44,6 +45,7 @@ public final class Replication implements AutoCloseable {
     private ReplicationConfig config;
     private @Nullable Primary primary;
     private Optional<NodeId> primaryId = Optional.empty();
+    private @Nullable NodeId ownId;
     private @Nullable ReplicaLink link;
     private final DataAge age = new DataAge();
     private final SyncBackoff backoff = new SyncBackoff();
@@ -194,6 +196,26 @@ public final class Replication implements AutoCloseable {
         return feeds.acks();
     }
 
+    /// {@return the addresses of the nodes that are refused a sync, because they are not in this node's cluster}
+    List<String> refusedReplicas() {
+        return feeds.refusedAddresses();
+    }
+
+    /// {@return the addresses of the servers that get the log, although they are not in this node's cluster}
+    List<String> outsideReplicas() {
+        List<String> counted = addresses(acks().replicas());
+        return addresses(acks().connections()).stream()
+                .filter(address -> !counted.contains(address))
+                .toList();
+    }
+
+    private static List<String> addresses(List<ReplicaProgress> replicas) {
+        return replicas.stream()
+                .filter(replica -> replica.port() != 0)
+                .map(replica -> replica.ip() + ":" + replica.port())
+                .toList();
+    }
+
     /// See [ReplicaFeeds#announcedFormat].
     public Optional<DataFormat> formatOfReplicas() {
         return feeds.announcedFormat();
@@ -265,6 +287,12 @@ public final class Replication implements AutoCloseable {
         }
     }
 
+    /// Passes on each view of the cluster. From the first one on, only its nodes count as replicas.
+    public void clusterChanged(ClusterView view) {
+        ownId = view.myself();
+        feeds.clusterChanged(view);
+    }
+
     /// Refuses replicas until the cluster has decided this node's role: the loaded data may be older than theirs.
     public void awaitRole() {
         awaitsRole = true;
@@ -331,6 +359,10 @@ public final class Replication implements AutoCloseable {
             return;
         }
         boolean wasPrimary = primary == null;
+        if (host.inSync().exportableOffset() != Long.MAX_VALUE) {
+            // Readers wait for writes that will never be committed here.
+            feeds.closeAll();
+        }
         awaitsRole = false;
         primary = wanted;
         primaryId = id;
@@ -395,7 +427,7 @@ public final class Replication implements AutoCloseable {
             request = request.handingOver();
         }
         ReplicaLink next =
-                new ReplicaLink(state, config, host, loop, linkOwner, primaryId, request);
+                new ReplicaLink(state, config, host, loop, linkOwner, ownId, primaryId, request);
         link = next;
         next.throttle(throttled);
         host.linkChanged(LinkState.CONNECTING);
@@ -577,11 +609,24 @@ public final class Replication implements AutoCloseable {
             return Optional.of("-ERR value is not an integer or out of range");
         }
         var request = new PsyncRequest(ReplicationId.parse(id), nextByte, failover);
-        refusal = notInSync(session.options(), request);
+        refusal = notAdmitted(session).or(() -> notInSync(session.options(), request));
         if (refusal.isEmpty()) {
             session.attach(feeds.psync(session.channel(), session.options(), request, config));
         }
         return refusal;
+    }
+
+    /// {@return why something that is not a node of this cluster gets no sync now}
+    private Optional<String> notAdmitted(ReplicaSession session) {
+        if (feeds.refusesNode(session.channel(), session.options())) {
+            return Optional.of(
+                    "-NOMASTERLINK Can't SYNC with a node that is not in this cluster. If it was removed, stop it or send it CLUSTER RESET");
+        }
+        if (session.options().isOutsideShard() && host.inSync().exportableOffset() < 0) {
+            return Optional.of(
+                    "-NOMASTERLINK Can't SYNC until this lossless shard has committed its writes");
+        }
+        return Optional.empty();
     }
 
     /// {@return why lossless mode refuses this sync for the moment} The replica asks again when the shard's record changes.
@@ -607,7 +652,7 @@ public final class Replication implements AutoCloseable {
         if (session.attached()) {
             return Optional.empty();
         }
-        Optional<String> refusal = notReady();
+        Optional<String> refusal = notReady().or(() -> notAdmitted(session));
         if (refusal.isEmpty()) {
             session.attach(feeds.sync(session.channel(), session.options(), config));
         }
@@ -677,11 +722,12 @@ public final class Replication implements AutoCloseable {
     public void endOfTurn() {
         if (acksWanted) {
             acksWanted = false;
-            if (primary == null && !writesPaused && !leaving && !acks().replicas().isEmpty()) {
+            if (primary == null && !writesPaused && !leaving && !acks().connections().isEmpty()) {
                 log().requestAcks();
             }
         }
         log().publish();
+        feeds.sendCommitted();
     }
 
     /// Does what is due. Called about every 100 ms.
@@ -712,7 +758,7 @@ public final class Replication implements AutoCloseable {
                 primary == null,
                 writesPaused || leaving,
                 log().backlogActive(),
-                acks().replicas(),
+                acks().connections(),
                 linkState(),
                 link == null ? steadyMs : link.heardMs());
     }
@@ -722,7 +768,8 @@ public final class Replication implements AutoCloseable {
             case ReplicationCron.Duty.Ping() -> log().ping();
             case ReplicationCron.Duty.KeepAlive(ReplicaProgress replica) ->
                     feeds.keepAlive(replica);
-            case ReplicationCron.Duty.DropReplica(ReplicaProgress replica) -> feeds.drop(replica);
+            case ReplicationCron.Duty.DropReplica(ReplicaProgress replica) ->
+                    feeds.drop(replica, "silent");
             case ReplicationCron.Duty.DropBacklog() -> {
                 if (!keepsBacklog && !awaitsRole) {
                     state.dropBacklog();

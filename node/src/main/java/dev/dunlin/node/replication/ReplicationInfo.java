@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -51,6 +52,14 @@ public record ReplicationInfo(
         }
         field(text, "total_divergences", replication.stats().divergences());
         field(text, "total_older_primaries", replication.stats().olderPrimaries());
+        addresses(text, "replicas_outside_cluster", replication.outsideReplicas());
+        addresses(text, "replicas_refused", replication.refusedReplicas());
+    }
+
+    private static void addresses(StringBuilder text, String name, List<String> addresses) {
+        if (!addresses.isEmpty()) {
+            field(text, name, String.join(",", addresses));
+        }
     }
 
     private void writeLink(
@@ -103,12 +112,12 @@ public record ReplicationInfo(
 
     private void writeReplicas(StringBuilder text, Replication replication, long steadyMs) {
         ReplicaAcks acks = replication.acks();
-        field(text, "connected_slaves", acks.replicas().size());
+        field(text, "connected_slaves", acks.connections().size());
         if (lagMaxSeconds > 0) {
             field(text, "min_slaves_good_slaves", acks.countGood(lagMaxSeconds, steadyMs));
         }
         int index = 0;
-        for (ReplicaProgress replica : acks.replicas()) {
+        for (ReplicaProgress replica : acks.connections()) {
             field(
                     text,
                     "slave" + index++,

@@ -209,6 +209,7 @@ final class ClusterOrders implements ClusterMember.Orders {
     @Override
     public void viewChanged(ClusterView view) {
         repair.viewChanged(view);
+        replication.clusterChanged(view);
         inSync.viewChanged(view);
         ClusterMember joined = member;
         slotsChanged(joined == null ? view : joined.view());

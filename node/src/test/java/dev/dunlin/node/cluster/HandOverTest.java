@@ -87,6 +87,7 @@ class HandOverTest {
 
     private static ReplicaProgress link(String ip, ReplicaState state, long acknowledged) {
         var progress = new ReplicaProgress(ip, 6379, true, state, 0);
+        progress.node(Map.of("10.0.0.2", FIRST, "10.0.0.3", SECOND).get(ip));
         progress.onAck(acknowledged, 0);
         return progress;
     }
@@ -169,6 +170,15 @@ class HandOverTest {
                 .isInstanceOf(HandOver.Step.Wait.class);
         assertThat(next(view, HandOver.SYNC_MS_MAX, online("10.0.0.2", 1)))
                 .isInstanceOf(HandOver.Step.GiveUp.class);
+    }
+
+    @Test
+    void givenOnlyAnOutsideReaderIsInSync_whenBegun_thenTheReplicaIsNotAsked() {
+        ClusterView view = view(NodeFlags.PRIMARY, replica(FIRST, "10.0.0.2", 10));
+        rules.begin(OFFSET, 0, DEADLINE_MS);
+
+        assertThat(next(view, 0, online("10.0.0.9", OFFSET)))
+                .isInstanceOf(HandOver.Step.Wait.class);
     }
 
     @Test

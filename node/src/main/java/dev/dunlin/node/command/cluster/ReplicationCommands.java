@@ -172,7 +172,7 @@ public final class ReplicationCommands {
             return;
         }
         List<ReplicaProgress> online =
-                replication.acks().replicas().stream()
+                replication.acks().connections().stream()
                         .filter(replica -> replica.state() == ReplicaState.ONLINE)
                         .toList();
         reply.array(3);

@@ -10,7 +10,6 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.link.ClientWait;
 import dev.dunlin.node.replication.AckWaits;
-import dev.dunlin.node.replication.ReplicaState;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
@@ -80,12 +79,7 @@ final class SetSlotCommand {
     private static void awaitReplicas(CommandContext ctx, long timeoutMs) {
         Replication replication = ctx.services().replication();
         long offset = replication.log().offset();
-        AckWaits.Goal goal =
-                acks ->
-                        acks.replicas().stream()
-                                .allMatch(replica ->
-                                        replica.state() != ReplicaState.ONLINE
-                                                || replica.ackOffset() >= offset);
+        AckWaits.Goal goal = acks -> acks.allOnlineHave(offset);
         long deadlineMs =
                 timeoutMs == 0 || timeoutMs > Long.MAX_VALUE - ctx.steadyMs()
                         ? AckWaits.NEVER

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.server;
+
+import static dev.dunlin.node.server.TestNodes.ask;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// In a cluster, only its nodes count as copies of the data.
+@SuppressWarnings("NullAway.Init")
+class MembersAsCopiesTest {
+    @TempDir private Path dir;
+    private final List<Node> nodes = new ArrayList<>();
+    private Node primary;
+    private Node replica;
+
+    @BeforeEach
+    void form() throws Exception {
+        primary = keep(TestNodes.primaries(dir, new String[0], "0 16383").getFirst());
+        replica = keep(TestNodes.clustered(dir.resolve("replica")));
+        TestNodes.meet(nodes);
+        ask(replica, "CLUSTER", "REPLICATE", id(primary));
+        await(
+                "the replica is in sync",
+                () ->
+                        TestNodes.isSynced(replica)
+                                && ask(primary, "CLUSTER", "NODES").contains("slave"));
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(Node::close);
+    }
+
+    private Node keep(Node node) {
+        nodes.add(node);
+        return node;
+    }
+
+    private static String id(Node node) {
+        return ask(node, "CLUSTER", "MYID").substring(1);
+    }
+
+    private static void await(String what, BooleanSupplier condition) {
+        TestNodes.await(what, 60, condition);
+    }
+
+    private String writeAndWait(String timeoutMs) {
+        try (var client = new RawConnection(primary.port())) {
+            assertThat(client.call("INCR", "n")).startsWith(":");
+            return client.call("WAIT", "1", timeoutMs);
+        }
+    }
+
+    /// The replica stays on the cluster bus, and a standalone server replicates in its place.
+    private Node replaceTheReplicaByAnOutsider() throws Exception {
+        ask(replica, "CONFIG", "SET", "masteruser", "nobody", "masterauth", "wrong");
+        ask(replica, "CLIENT", "KILL", "TYPE", "master");
+        await("the link is down", () -> TestNodes.info(primary, "connected_slaves").equals("0"));
+        Node outsider =
+                keep(
+                        TestNodes.start(
+                                dir.resolve("outsider"),
+                                "replicaof",
+                                "127.0.0.1 " + primary.port()));
+        await("it is online", () -> ask(primary, "INFO", "replication").contains("state=online"));
+        return outsider;
+    }
+
+    @Test
+    void givenOnlyAnOutsiderReplicates_whenCopiesAreCounted_thenThereIsNone() throws Exception {
+        assertThat(writeAndWait("15000")).isEqualTo(":1");
+        Node outsider = replaceTheReplicaByAnOutsider();
+
+        try (var client = new RawConnection(primary.port())) {
+            client.call("SET", "k", "v");
+            long written = Long.parseLong(TestNodes.info(primary, "master_repl_offset"));
+            await("the outsider has it", () -> ask(outsider, "GET", "k").equals("$v"));
+            await("it has acknowledged", () -> acknowledgedOffset() >= written);
+            assertThat(client.call("WAIT", "1", "1")).isEqualTo(":0");
+        }
+        assertThat(ask(primary, "INFO", "replication"))
+                .contains(
+                        "connected_slaves:1",
+                        "replicas_outside_cluster:127.0.0.1:" + outsider.port());
+        ask(primary, "CONFIG", "SET", "min-replicas-to-write", "1");
+        assertThat(ask(primary, "SET", "k", "w")).startsWith("-NOREPLICAS");
+    }
+
+    @Test
+    void givenOnlyAnOutsiderReplicatesTheTarget_whenASlotMigrates_thenItWaitsForTheReplica()
+            throws Exception {
+        Node other = keep(TestNodes.clustered(dir.resolve("other")));
+        TestNodes.meet(nodes);
+        await("it knows the owner", () -> ask(other, "CLUSTER", "NODES").contains("0-16383"));
+        migrate(primary, other);
+        await("it has the slot", () -> ask(other, "SET", "{bar}", "kept").equals("+OK"));
+        await("the source knows", () -> ask(primary, "GET", "{bar}").startsWith("-MOVED"));
+        replaceTheReplicaByAnOutsider();
+
+        migrate(other, primary);
+
+        await(
+                "the migration has failed",
+                () ->
+                        ask(other, "CLUSTER", "GETSLOTMIGRATIONS")
+                                .contains("Replicas of the target"));
+        assertThat(ask(other, "GET", "{bar}")).isEqualTo("$kept");
+    }
+
+    private long acknowledgedOffset() {
+        return Long.parseLong(
+                ask(primary, "INFO", "replication").replaceAll("(?s).*,offset=(\\d+),.*", "$1"));
+    }
+
+    private static void migrate(Node from, Node to) {
+        assertThat(
+                        ask(
+                                from,
+                                "CLUSTER",
+                                "MIGRATESLOTS",
+                                "SLOTSRANGE",
+                                "5061",
+                                "5061",
+                                "NODE",
+                                id(to)))
+                .isEqualTo("+OK");
+    }
+
+    @Test
+    void givenAForgottenReplica_whenItRunsOnOrRestarts_thenItGetsNoWritesAndIsReported()
+            throws Exception {
+        assertThat(ask(primary, "CLUSTER", "FORGET", id(replica))).isEqualTo("+OK");
+
+        assertRefused(replica, replica.port());
+        replica.close();
+        assertRefused(
+                keep(TestNodes.clustered(dir.resolve("replica"), "replica-announce-port", "1")), 1);
+    }
+
+    private void assertRefused(Node removed, int port) {
+        String syncs = syncs();
+        await(
+                "it is refused",
+                () ->
+                        ask(primary, "INFO", "replication")
+                                .contains("replicas_refused:127.0.0.1:" + port + "\r"));
+        assertThat(writeAndWait("1")).isEqualTo(":0");
+        assertThat(syncs()).isEqualTo(syncs);
+        assertThat(TestNodes.info(primary, "connected_slaves")).isEqualTo("0");
+        assertThat(ask(removed, "DBSIZE")).isEqualTo(":0");
+    }
+
+    private String syncs() {
+        return TestNodes.info(primary, "sync_full")
+                + " "
+                + TestNodes.info(primary, "sync_partial_ok");
+    }
+}
