@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
@@ -36,8 +37,7 @@ record FileDamage(Path dir, Path file, Kind kind, double place, int bit) {
 
     static FileDamage choose(Path dir, SplittableRandom random) {
         List<Path> all = list(dir);
-        List<Path> increments =
-                all.stream().filter(file -> file.toString().endsWith(".incr.aof")).toList();
+        List<Path> increments = all.stream().filter(FileDamage::isIncrement).toList();
         List<Path> files =
                 random.nextDouble() < INCREMENT_PROBABILITY && !increments.isEmpty()
                         ? increments
@@ -48,6 +48,19 @@ record FileDamage(Path dir, Path file, Kind kind, double place, int bit) {
         boolean isEmpty = dir.resolve(file).toFile().length() == 0;
         return new FileDamage(
                 dir, file, isEmpty ? Kind.MISSING : kind, random.nextDouble(), random.nextInt(8));
+    }
+
+    /// {@return the loss of the last writes, which is the damage that looks most like an interrupted write}
+    static FileDamage chooseTail(Path dir, SplittableRandom random) {
+        return list(dir).stream()
+                .filter(FileDamage::isIncrement)
+                .max(Comparator.comparingLong(file -> dir.resolve(file).toFile().lastModified()))
+                .map(file -> new FileDamage(dir, file, Kind.TRUNCATED, random.nextDouble(0.95, 0.995), 0))
+                .orElseThrow(() -> new NotInjectedException(dir + " has no increment"));
+    }
+
+    private static boolean isIncrement(Path file) {
+        return file.toString().endsWith(".incr.aof");
     }
 
     boolean deletes(String name) {
@@ -107,9 +120,11 @@ record FileDamage(Path dir, Path file, Kind kind, double place, int bit) {
     }
 
     /// {@return the relative paths of all files, sorted} It fails if the node renames one meanwhile.
+    ///
+    /// Damaged files that the node has set aside are left out, because it never reads them again.
     private static List<Path> list(Path dir) {
         try (Stream<Path> paths = Files.walk(dir)) {
-            return paths.filter(Files::isRegularFile).map(dir::relativize).sorted().toList();
+            return paths.filter(Files::isRegularFile).map(dir::relativize).filter(file -> !file.toString().contains(".damaged")).sorted().toList();
         } catch (IOException | UncheckedIOException e) {
             throw new NotInjectedException("cannot list " + dir + ": " + e);
         }

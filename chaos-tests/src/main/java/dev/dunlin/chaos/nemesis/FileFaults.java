@@ -21,6 +21,9 @@ final class FileFaults {
     /// How often a fault begins with a rewrite, and how often with a save. Otherwise the base would be empty, and there would be no dump.
     private static final double SNAPSHOT_PROBABILITY = 0.25;
 
+    /// How often the node that starts first has lost only its last writes. Such a node is the most likely to be elected by mistake.
+    private static final double TAIL_PROBABILITY = 0.6;
+
     /// What a node logs before it changes the in-sync set.
     private static final List<String> SET_CHANGES = List.of("dropping a member", "term won");
 
@@ -34,12 +37,12 @@ final class FileFaults {
 
     private boolean damaged;
 
-    private FileFaults(FaultContext context, ChaosNode node) {
+    private FileFaults(FaultContext context, ChaosNode node, boolean tail) {
         this.context = context;
         this.node = node;
         cluster = context.cluster;
         writeSnapshot();
-        FileDamage chosen = FileDamage.choose(node.dataDir(), context.random);
+        FileDamage chosen = tail ? FileDamage.chooseTail(node.dataDir(), context.random) : FileDamage.choose(node.dataDir(), context.random);
         // In an asynchronous cluster, deleting nodes.conf makes a new node, as in Redis.
         boolean losesId = chosen.deletes("nodes.conf") && !context.admin.isLossless();
         damage = losesId ? chosen.emptying() : chosen;
@@ -47,30 +50,31 @@ final class FileFaults {
     }
 
     static Fault restart(FaultContext context) {
-        return prepare(context, context::victim, FileFaults::restartNode);
+        return prepare(context, context::victim, false, FileFaults::restartNode);
     }
 
     /// In asynchronous mode, a primary whose file only ends early does not wait for a replica that is down. So the victim is a replica there.
     static Fault restartShard(FaultContext context) {
         require(context.isDurable(), "it needs appendonly yes and appendfsync always");
         context.useAnyFreeShard();
+        boolean tail = context.random.nextDouble() < TAIL_PROBABILITY;
         boolean anyMember = context.admin.isLossless();
         return prepare(
-                context, anyMember ? context::victim : context::replica, FileFaults::restartFirst);
+                context, anyMember ? context::victim : context::replica, tail, FileFaults::restartFirst);
     }
 
     static Fault running(FaultContext context) {
-        return prepare(context, context::victim, FileFaults::damageRunning);
+        return prepare(context, context::victim, false, FileFaults::damageRunning);
     }
 
     private static Fault prepare(
-            FaultContext context, Supplier<ChaosNode> victim, Function<FileFaults, Fault> fault) {
+            FaultContext context, Supplier<ChaosNode> victim, boolean tail, Function<FileFaults, Fault> fault) {
         ServerKind kind = context.cluster.server().kind();
         require(
                 kind != ServerKind.REDIS && kind != ServerKind.CONTROL,
                 "this server does not repair its files");
         context.reserve(Reservations.DAMAGE);
-        return context.destructive(victim, node -> fault.apply(new FileFaults(context, node)));
+        return context.destructive(victim, node -> fault.apply(new FileFaults(context, node, tail)));
     }
 
     private Fault restartNode() {

@@ -29,6 +29,7 @@ class FileDamageTest {
         for (String file : files) {
             Files.write(dir.resolve(file), ones(10));
         }
+        Files.write(dir.resolve("nodes.conf.damaged"), ones(10));
         var random = new SplittableRandom(1);
 
         assertThat(
@@ -61,6 +62,16 @@ class FileDamageTest {
     @Test
     void givenAFile_whenItGoesMissing_thenItIsDeleted() throws IOException {
         assertThat(damaged(Kind.MISSING, 0)).doesNotExist();
+    }
+
+    @Test
+    void givenAnIncrement_whenItsTailIsChosen_thenOnlyTheLastWritesAreLost() throws IOException {
+        Files.write(dir.resolve(FILE), ones(10_000));
+        Path increment = Files.write(dir.resolve("a.1.incr.aof"), ones(10_000));
+
+        FileDamage.chooseTail(dir, new SplittableRandom(1)).apply();
+
+        assertThat(Files.size(increment)).isBetween(9500L, 9950L);
     }
 
     @ParameterizedTest
