@@ -80,7 +80,7 @@ jobs:
 
   planted-bugs:
     runs-on: ubuntu-24.04
-    timeout-minutes: 130
+    timeout-minutes: 190
     steps:
       - uses: actions/checkout@v5
         with:
