@@ -54,7 +54,7 @@ class WholeCommandsTest {
                 Stream.concat(
                                 Stream.of(CommandGenerator.values())
                                         .filter(family -> family != CommandGenerator.SERVER)
-                                        .<Family>map(family -> family::next),
+                                        .<Family>map(family -> family),
                                 Stream.of(LaterCommands.values())
                                         .<Family>map(family -> family::any))
                         .toList();
