@@ -99,6 +99,7 @@ public final class ConfigurationBackup {
                 .forEach((item, entry) -> {
                     if (!except.contains(item.name())
                             && !item.equals(VOTERS)
+                            && !saved.isDeleted(item)
                             && differs(item, entry, now)) {
                         String kept = whyKept(item, entry, now, reserved);
                         String name = ItemText.text(item.toString());

@@ -163,6 +163,15 @@ public final class ConfigurationChanges {
         return plan(now -> now.stored().next(items, List.of()));
     }
 
+    /// Same as [#setSettings], for steps that become a part of another plan.
+    Plan setSettingsAsPart(Map<String, String> values) throws Refused {
+        Plan plan = setSettings(values);
+        return plan.withSteps(
+                plan.stepsOf(Step.StoreConfiguration.class).stream()
+                        .<Step>map(Step.StoreConfiguration::followingOthers)
+                        .toList());
+    }
+
     /// See [UserRules#combine]. A deleted user does not get its passwords back from a node that still has it.
     public Plan setUser(String name, List<String> rules) throws Refused {
         var user = new ConfigItem(ConfigItem.Kind.USER, name);
@@ -356,7 +365,8 @@ public final class ConfigurationChanges {
                             .map(ConfigItem::kind)
                             .distinct()
                             .toList(),
-                    ItemText.changes(now, after));
+                    ItemText.changes(now, after),
+                    false);
         } catch (IOException e) {
             throw new Refused(
                     Refused.Code.PRECONDITION,

@@ -17,7 +17,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -124,6 +127,44 @@ final class ConfigurationSteps {
                     "this step changed nothing",
                     "run the command again");
         }
+        var change = new AtomicReference<>(new Change(before, next));
+        if (step.followsOthers()) {
+            context.await(
+                    step.text(),
+                    () -> {
+                        change.set(new Change(before, next).after(preconditions(context).newest()));
+                        return null;
+                    });
+        }
+        Change due = Objects.requireNonNull(change.get());
+        store(context, step, due.before(), due.next());
+    }
+
+    private record Change(StoredConfiguration before, StoredConfiguration next) {
+        /// {@return the same change on top of `newest`, if only other items have changed meanwhile}
+        Change after(StoredConfiguration newest) {
+            Map<ConfigItem, String> set = next.setSince(before);
+            if (newest.version() <= before.version()
+                    || newest.equals(next)
+                    || newest.equals(next.revertedTo(before))) {
+                return this;
+            }
+            if (newest.values().entrySet().containsAll(set.entrySet())) {
+                return new Change(newest, newest);
+            }
+            return set.keySet().stream()
+                            .allMatch(item -> newest.value(item).equals(before.value(item)))
+                    ? new Change(newest, newest.next(set, List.of()))
+                    : this;
+        }
+    }
+
+    private static void store(
+            StepContext context,
+            Step.StoreConfiguration step,
+            StoredConfiguration before,
+            StoredConfiguration next)
+            throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         StoredConfiguration reverted = next.revertedTo(before);
         context.await(step.text(), () -> obstacle(preconditions(context), before, next));
         var commands = new ConfigurationCommands(context.client());
@@ -151,7 +192,7 @@ final class ConfigurationSteps {
         throw new Failure.StepFailed(
                 "REFUSED",
                 "version "
-                        + step.version()
+                        + next.version()
                         + " was refused by "
                         + (found.contains(reverted)
                                 ? "a node earlier"

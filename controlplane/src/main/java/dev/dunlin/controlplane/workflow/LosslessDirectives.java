@@ -32,7 +32,7 @@ record LosslessDirectives(ConfigurationChanges configuration, ClusterSnapshot sn
             if (enabling.isEmpty() && agrees(stored, wanted, false)) {
                 return plan;
             }
-            Plan storing = configuration.setSettings(wanted);
+            Plan storing = configuration.setSettingsAsPart(wanted);
             var steps = new ArrayList<>(plan.steps());
             // The steps before it write the append-only files one node at a time.
             steps.addAll(enabling.size(), storing.steps());

@@ -158,7 +158,7 @@ public final class Maintenance {
             var steps = new ArrayList<>(plan.steps());
             steps.addAll(
                     new ConfigurationChanges(changes)
-                            .setSettings(Map.of(Voting.DIRECTIVE, voters.get()))
+                            .setSettingsAsPart(Map.of(Voting.DIRECTIVE, voters.get()))
                             .steps());
             plan = plan.withSteps(steps);
         }

@@ -268,17 +268,25 @@ public sealed interface Step {
     /// @param unstoredDigest names what the nodes had of the items that it stores for the first time; null in an older journal
     /// @param kinds of the items that it sets or removes
     /// @param changes these in words, without secrets
+    /// @param followsOthers whether it also applies to a later version that has the same values of these items
     record StoreConfiguration(
             long version,
             String digest,
             String previousDigest,
             @Nullable String unstoredDigest,
             List<ConfigItem.Kind> kinds,
-            String changes)
+            String changes,
+            boolean followsOthers)
             implements Step {
         /// Copies the list.
         public StoreConfiguration {
             kinds = List.copyOf(kinds);
+        }
+
+        /// {@return the same step for a long workflow, during which other items may change}
+        StoreConfiguration followingOthers() {
+            return new StoreConfiguration(
+                    version, digest, previousDigest, unstoredDigest, kinds, changes, true);
         }
 
         @Override

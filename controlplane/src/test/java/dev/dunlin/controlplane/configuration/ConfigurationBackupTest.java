@@ -65,7 +65,7 @@ class ConfigurationBackupTest {
                                         "on",
                                         setting("cluster-voters"),
                                         "all"),
-                                List.of()),
+                                List.of(user("leaver"))),
                         List.of(
                                 Map.of(
                                         user("admin"),

@@ -298,6 +298,20 @@ class ConfigurationChangesTest {
     }
 
     @Test
+    void givenAWorkflowThatStoresSettings_whenAUserIsDeletedBeforeThatStep_thenBothChangesHold()
+            throws Exception {
+        run(configuration.setUser("app", List.of(RULES)));
+        Plan lossless = harness.changes.lossless(0, Strength.DEFAULT);
+        run(deleteApp());
+
+        run(lossless);
+
+        assertThat(portsWithApp()).isEmpty();
+        assertThat(configuration.read(harness.changes.snapshot()).stored().values())
+                .containsOnlyKeys(setting("appendonly"), setting("appendfsync"));
+    }
+
+    @Test
     void givenAllNodesDifferFromTheStoredValues_whenChecked_thenEachItemIsReportedUntilSync()
             throws Exception {
         run(configuration.setSettings(Map.of("hz", "20")));
