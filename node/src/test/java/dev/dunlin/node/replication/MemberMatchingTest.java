@@ -47,7 +47,9 @@ class MemberMatchingTest {
                 1,
                 1,
                 null,
-                ClientEndpoints.NONE);
+                ClientEndpoints.NONE,
+                null,
+                0);
     }
 
     private static ClusterView view(NodeView... others) {
