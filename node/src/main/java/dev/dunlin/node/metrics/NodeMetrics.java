@@ -214,7 +214,7 @@ final class NodeMetrics {
         page.gauge("dunlin_durability_min_copies", record == null ? 0 : record.copiesMin(), "Members that the shard needs for writes.");
         page.gauge("dunlin_durability_in_sync", facts.inSync(), "Whether this node is in its shard's in-sync set.");
         page.gauge("dunlin_durability_stopped", facts.state() != DurabilityFacts.State.OK,
-                "Whether this primary waits for a member, for its keepers or for more copies.");
+                "Whether this primary waits for a member, for its keepers, for more copies or for its disk.");
         page.counter("dunlin_durability_losses_accepted_total", record == null ? 0 : record.lossesAccepted(),
                 "Times that an operator accepted a loss of writes in this shard.");
         page.gauge("dunlin_durability_uncommitted_bytes", facts.uncommittedBytes(), "Bytes of writes that wait for their commit.");
