@@ -23,7 +23,6 @@ final class LosslessInvariant {
     /// The first words of a failure of `min-copies`.
     static final String TOO_FEW_COPIES = "a reply shows a write with too few copies";
 
-
     private final SimCluster cluster;
     private final Map<Integer, Write> acknowledged = new HashMap<>();
 

@@ -33,7 +33,6 @@ final class SimInSync {
     /// The end of the log when this node last began to commit.
     private long inheritedOffset;
 
-
     CommitTracker tracker = new CommitTracker();
     long incarnation;
 

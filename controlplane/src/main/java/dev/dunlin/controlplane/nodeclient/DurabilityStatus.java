@@ -140,7 +140,9 @@ public record DurabilityStatus(
 
     /// {@return whether this node, if it is a primary, can change its shard's record}
     public boolean holdsTerm() {
-        return hasRecord() && state != State.WAITING_FOR_MEMBER && state != State.WAITING_FOR_KEEPERS;
+        return hasRecord()
+                && state != State.WAITING_FOR_MEMBER
+                && state != State.WAITING_FOR_KEEPERS;
     }
 
     /// {@return whether the node is a member or a keeper}

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.lossless;
 
-import dev.dunlin.clusterbus.engine.CommitTracker.Stall;
 import dev.dunlin.clusterbus.engine.CommitTracker;
+import dev.dunlin.clusterbus.engine.CommitTracker.Stall;
 import dev.dunlin.clusterbus.engine.DiskWatch;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.model.ClusterView;

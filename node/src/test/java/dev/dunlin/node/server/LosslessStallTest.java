@@ -34,8 +34,9 @@ class LosslessStallTest {
     }
 
     @Test
-    void givenTwoRequiredCopies_whenWritesHaveOneCopy_thenOnlyOtherKeysAreShownAndTheReplicaCanLead()
-            throws Exception {
+    void
+            givenTwoRequiredCopies_whenWritesHaveOneCopy_thenOnlyOtherKeysAreShownAndTheReplicaCanLead()
+                    throws Exception {
         cluster.run(List.of(0), "CLUSTER", "DURABILITY", "LOSSLESS", "MIN-COPIES", "2");
         await("the record has min-copies", () -> cluster.status(0, "min_copies").equals("2"));
         cluster.run(List.of(0), "DEBUG", "SET-ACTIVE-EXPIRE", "0");
