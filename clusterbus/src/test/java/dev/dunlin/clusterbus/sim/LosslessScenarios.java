@@ -159,7 +159,7 @@ final class LosslessScenarios {
         }
     }
 
-    /// A new node is told to take a slot as soon as it knows the owner.
+    /// A new node is told to take a slot: as soon as it knows the owner, or when it could serve.
     void joinAndTakeSlot() {
         int slot = faults.anySlot();
         SimNode owner = cluster.serving(slot);
@@ -173,7 +173,7 @@ final class LosslessScenarios {
             cluster.runFor(1);
         }
         if (added.view().ownerOf(slot) != null) {
-            cluster.runFor(random.nextBoolean() ? 0 : random.nextInt(1_000));
+            cluster.runFor(random.nextInt(4) == 0 ? 0 : added.config.writableDelayMs() + 500);
             added.command(new ClusterCommand.SetSlotImporting(slot, owner.id().value()));
             added.command(new ClusterCommand.SetSlotNode(slot, added.id().value(), 0));
         }

@@ -121,6 +121,10 @@ class MutantTest {
                         new Edit(
                                 "engine/LosslessRefusals.java",
                                 "|| takesLosslessSlots(command, core)",
+                                ""),
+                        new Edit(
+                                "engine/RecordStore.java",
+                                "found.add(record);",
                                 "")),
                 Mutant.of(
                         "a write is committed below min-copies",
