@@ -5,11 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.testkit.Await;
 import dev.dunlin.clusterbus.testkit.Repetition;
+import io.lettuce.core.RedisURI;
+import io.lettuce.core.cluster.RedisClusterClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,22 +27,28 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class UpgradeTest {
     private static final long WAIT_MS = 120_000;
+    private static final String FIRST_WITH_LOSSLESS = "03b7e32b";
 
     @TempDir private Path temp;
 
     @ParameterizedTest
-    @ValueSource(strings = {"b5befc0", "c9a01b0e"})
+    @ValueSource(strings = {"b5befc0", "c9a01b0e", FIRST_WITH_LOSSLESS})
     void givenAReleaseUnderLoad_whenUpgradedSwitchedToLosslessAndRestarted_thenEveryWriteIsThere(
             String release) throws Exception {
-        Path program = DunlinNode.program(temp);
-        String current = Files.readString(program);
-        Files.writeString(program, "#!/bin/sh\nexec '" + build(release) + "' \"$@\"\n");
+        Path program = program(release);
         var cluster = new TestCluster(temp, program);
         try {
             cluster.up();
             try (var load = new WriteLoad(cluster.port(0))) {
-                Files.writeString(program, current);
-                restartAll(cluster, load, () -> assertRefusesLossless(cluster));
+                DunlinNode.program(temp);
+                restartAll(
+                        cluster,
+                        load,
+                        () -> {
+                            if (!release.equals(FIRST_WITH_LOSSLESS)) {
+                                assertRefusesLossless(cluster);
+                            }
+                        });
                 assertThat(cluster.status().has("durability")).as("it stays async").isFalse();
 
                 cluster.ok("durability", "lossless", "--yes");
@@ -48,6 +61,71 @@ class UpgradeTest {
         } finally {
             cluster.wipe();
         }
+    }
+
+    /// Halfway, every shard has a member of each release, and one primary is killed. At the end all nodes restart together.
+    @Test
+    void givenALosslessClusterUnderLoad_whenUpgradedNodeByNode_thenNoAcknowledgedWriteIsLost()
+            throws Exception {
+        var cluster =
+                new TestCluster(temp, program(FIRST_WITH_LOSSLESS), "--durability", "lossless");
+        Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+        try {
+            cluster.up();
+            var address = RedisURI.builder().withHost("127.0.0.1").withPort(cluster.port(0));
+            // No write replaces an earlier one, so none can hide a loss.
+            WriteLoad.Write add =
+                    (commands, key, value) -> {
+                        commands.sadd(key, value);
+                        acknowledged.add(key + " " + value);
+                        return "OK";
+                    };
+            try (var load = new WriteLoad(address, add)) {
+                DunlinNode.program(temp);
+                List<String> primaries = cluster.primaries();
+                restartReplicas(cluster, load, primaries);
+                assertLossless(cluster);
+
+                restart(cluster, primaries.getFirst(), ProcessHandle::destroyForcibly);
+                load.awaitWrites(100);
+                restartPrimaries(cluster, load, primaries.subList(1, primaries.size()));
+                load.stop();
+            }
+            cluster.ok("down");
+            cluster.up();
+
+            assertLossless(cluster);
+            assertThat(missing(cluster, acknowledged)).isEmpty();
+        } finally {
+            cluster.wipe();
+        }
+    }
+
+    private static void assertLossless(TestCluster cluster) {
+        assertThat(cluster.status().at("/durability/mode").asText()).isEqualTo("lossless");
+    }
+
+    /// @param members each a key, a space and a member of that set
+    private static Set<String> missing(TestCluster cluster, Set<String> members) {
+        var missing = new HashSet<>(members);
+        try (var client = RedisClusterClient.create("redis://" + cluster.address(0));
+                var connection = client.connect()) {
+            members.stream()
+                    .map(member -> member.substring(0, member.indexOf(' ')))
+                    .distinct()
+                    .forEach(key ->
+                            connection
+                                    .sync()
+                                    .smembers(key)
+                                    .forEach(found -> missing.remove(key + " " + found)));
+        }
+        return missing;
+    }
+
+    /// {@return a program that runs the release's node, until [DunlinNode#program] replaces it}
+    private Path program(String release) throws Exception {
+        return Files.writeString(
+                DunlinNode.program(temp), "#!/bin/sh\nexec '" + build(release) + "' \"$@\"\n");
     }
 
     /// {@return the launcher of the release's node}
@@ -75,25 +153,36 @@ class UpgradeTest {
     /// @param halfway runs between the two
     private static void restartAll(TestCluster cluster, WriteLoad load, Runnable halfway)
             throws Exception {
-        var primaries = new ArrayList<>(cluster.primaries());
+        List<String> primaries = cluster.primaries();
+        restartReplicas(cluster, load, primaries);
+        halfway.run();
+        restartPrimaries(cluster, load, primaries);
+    }
+
+    private static void restartReplicas(TestCluster cluster, WriteLoad load, List<String> primaries)
+            throws Exception {
         load.awaitWrites(200);
         for (String primary : primaries) {
-            restart(cluster, cluster.replicaOf(primary));
-            load.awaitWrites(100);
-        }
-        halfway.run();
-        for (String primary : primaries) {
-            cluster.ok("failover", primary, "--yes");
-            restart(cluster, primary);
+            restart(cluster, cluster.replicaOf(primary), ProcessHandle::destroy);
             load.awaitWrites(100);
         }
     }
 
-    private static void restart(TestCluster cluster, String address) throws Exception {
+    private static void restartPrimaries(
+            TestCluster cluster, WriteLoad load, List<String> primaries) throws Exception {
+        for (String primary : primaries) {
+            cluster.ok("failover", primary, "--yes");
+            restart(cluster, primary, ProcessHandle::destroy);
+            load.awaitWrites(100);
+        }
+    }
+
+    private static void restart(TestCluster cluster, String address, Consumer<ProcessHandle> end)
+            throws Exception {
         int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
         var process =
                 ProcessHandle.of(cluster.state().hostOf(port).orElseThrow().pid()).orElseThrow();
-        process.destroy();
+        end.accept(process);
         process.onExit().get(WAIT_MS, TimeUnit.MILLISECONDS);
         cluster.up();
         Await.until(
