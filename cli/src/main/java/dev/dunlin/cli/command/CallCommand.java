@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.CharBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Parameters;
         name = "call",
         description = {
             "Run one command on every node, and show each reply.",
+            "On a terminal, it asks before a command that can change data, roles, users or settings.",
             "Nothing is retried or undone. Put -- before the command if an argument begins with a dash."
         },
         footer = {
@@ -60,6 +62,11 @@ final class CallCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "List the nodes and send nothing.")
     boolean dryRun;
 
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask for confirmation. Without a terminal, it never asks.")
+    boolean yes;
+
     @Mixin CommonOptions common = new CommonOptions();
 
     CallCommand(Session session) {
@@ -77,6 +84,9 @@ final class CallCommand implements Callable<Integer> {
             request.setRole(primaries ? NodeRole.NODE_ROLE_PRIMARY : NodeRole.NODE_ROLE_REPLICA);
         }
         try (Connection connection = session.connect(common)) {
+            if (!dryRun && !yes && session.terminal().interactive()) {
+                approve(connection, request.build());
+            }
             List<NodeReply> nodes =
                     connection.call(c -> c.nodes().call(request.build())).getNodesList();
             session.print(common.output, ReplyView.text(nodes), ReplyView.document(nodes));
@@ -92,6 +102,34 @@ final class CallCommand implements Callable<Integer> {
                         "clusterctl check");
             }
             return ExitCode.OK.status();
+        }
+    }
+
+    private void approve(Connection connection, CallRequest request) {
+        CallRequest question =
+                request.toBuilder()
+                        .clearWords()
+                        .addWords(ByteString.copyFromUtf8("COMMAND"))
+                        .addWords(ByteString.copyFromUtf8("INFO"))
+                        .addWords(request.getWords(0))
+                        .build();
+        List<NodeReply> nodes = connection.call(c -> c.nodes().call(question)).getNodesList();
+        if (nodes.isEmpty()
+                || nodes.stream().anyMatch(node -> HarmlessCommands.contains(words, node.getReply()))) {
+            return;
+        }
+        // The arguments may be passwords.
+        String prompt =
+                Words.printable(words.getFirst().toUpperCase(Locale.ROOT))
+                        + " may change or delete something, and cannot be undone. Run it on "
+                        + Words.count(nodes.size(), "node")
+                        + "?";
+        if (!session.terminal().confirm(prompt)) {
+            throw new CliException(
+                    ExitCode.NEEDS_APPROVAL,
+                    "the command was not sent",
+                    "nothing was changed",
+                    "the same with --yes");
         }
     }
 
