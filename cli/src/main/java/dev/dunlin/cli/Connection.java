@@ -14,6 +14,7 @@ import dev.dunlin.controlplane.v1.FailoverServiceGrpc;
 import dev.dunlin.controlplane.v1.LoadServiceGrpc;
 import dev.dunlin.controlplane.v1.MaintenanceServiceGrpc;
 import dev.dunlin.controlplane.v1.NodeServiceGrpc;
+import dev.dunlin.controlplane.v1.Plan;
 import dev.dunlin.controlplane.v1.PlanServiceGrpc;
 import dev.dunlin.controlplane.v1.WorkflowServiceGrpc;
 import io.grpc.Channel;
@@ -131,9 +132,14 @@ public final class Connection implements AutoCloseable {
 
     /// Runs a control plane in this process over the cluster that `seed` belongs to.
     public static Connection inProcess(String seed, Path dataDirectory, NodeLogin login) {
+        return inProcess(List.of(seed), dataDirectory, login);
+    }
+
+    /// Same, and one of the seeds must answer.
+    public static Connection inProcess(List<String> seeds, Path dataDirectory, NodeLogin login) {
         try {
-            var controlPlane = InProcessControlPlane.start(dataDirectory, List.of(seed), login);
-            return new Connection(seed, controlPlane.channel(), controlPlane, true, false);
+            var controlPlane = InProcessControlPlane.start(dataDirectory, seeds, login);
+            return new Connection(seeds.getFirst(), controlPlane.channel(), controlPlane, true, false);
         } catch (IllegalArgumentException e) {
             throw new CliException(
                     ExitCode.USAGE,
@@ -151,6 +157,11 @@ public final class Connection implements AutoCloseable {
 
     public boolean isInProcess() {
         return inProcess;
+    }
+
+    /// See [InProcessControlPlane#planRestore]. The connection must be in this process.
+    public Plan planRestore(byte[] content, List<String> except) {
+        return ((InProcessControlPlane) owner).planRestore(content, except);
     }
 
     /// {@return the channel, for streams}

@@ -84,6 +84,7 @@ public final class ControlPlane implements AutoCloseable {
     private final Renewals renewals;
     private final Optional<PendingConnections> pendingConnections;
     private final ClusterPoller poller;
+    private final ConfigurationService configuration;
     private @Nullable HttpPages pages;
     private volatile @Nullable ConsoleServer console;
     private volatile boolean ready;
@@ -144,6 +145,7 @@ public final class ControlPlane implements AutoCloseable {
             }
         });
         AccessInterceptor access = listener.access();
+        configuration = new ConfigurationService(changes);
         List<BindableService> services =
                 List.of(
                         new ClusterService(
@@ -158,7 +160,7 @@ public final class ControlPlane implements AutoCloseable {
                                         events)),
                         new PlanService(changes),
                         new WorkflowService(changes, runner, access, events),
-                        new ConfigurationService(changes),
+                        configuration,
                         new MaintenanceService(changes, reconciler.isPresent()),
                         new LoadService(changes),
                         new EventService(eventLog, poller::poll),
@@ -254,6 +256,10 @@ public final class ControlPlane implements AutoCloseable {
             renewals.close();
             throw e;
         }
+    }
+
+    ConfigurationService configuration() {
+        return configuration;
     }
 
     /// {@return the port it listens on, -1 in-process}

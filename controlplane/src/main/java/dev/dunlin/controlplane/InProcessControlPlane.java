@@ -3,6 +3,7 @@ package dev.dunlin.controlplane;
 
 import dev.dunlin.controlplane.secrets.NodeLogin;
 import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.controlplane.v1.Plan;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -50,6 +51,11 @@ public final class InProcessControlPlane implements AutoCloseable {
     /// {@return the channel to its services}
     public Channel channel() {
         return channel;
+    }
+
+    /// {@return the plan that stores the settings and users of a backup, except those with these names} A refusal is thrown as by a call.
+    public Plan planRestore(byte[] content, List<String> except) {
+        return controlPlane.configuration().planRestore(content, except);
     }
 
     /// Stops it.

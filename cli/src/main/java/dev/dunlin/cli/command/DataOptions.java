@@ -3,6 +3,7 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.backup.server.Servers;
 import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.Environment;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.local.ClusterDirectory;
@@ -39,11 +40,35 @@ final class DataOptions extends LocalOptions {
 
     @Mixin NodeTlsOptions nodeTls = new NodeTlsOptions();
 
+    private record Access(List<String> seeds, NodeLogin login) {}
+
+    /// It is kept, so that a password is asked for only once.
+    private @Nullable Access access;
+
     Servers servers(Session session, DataRun run) throws IOException {
+        Access nodes = access(session, run);
+        return servers(nodes.seeds(), nodes.login(), run);
+    }
+
+    /// {@return a control plane in this process, for the same cluster}
+    Connection controlPlane(Session session, DataRun run) {
+        Access nodes = access(session, run);
+        return Connection.inProcess(
+                nodes.seeds(), session.environment().seedDirectory(nodes.seeds().getFirst()), nodes.login());
+    }
+
+    private Access access(Session session, DataRun run) {
+        if (access == null) {
+            access = find(session, run);
+        }
+        return access;
+    }
+
+    private Access find(Session session, DataRun run) {
         NodeLogin login =
                 run.ask(() -> password.login(session, nodeTls.files(session.environment())));
         if (seed != null) {
-            return servers(List.of(seed), login, run);
+            return new Access(List.of(seed), login);
         }
         var local = new ClusterDirectory(session.directory(this));
         // A user who has set DUNLIN_SERVER does not mean the local cluster.
@@ -60,13 +85,12 @@ final class DataOptions extends LocalOptions {
                                         "add --seed HOST:PORT, or start a local cluster with clusterctl up"));
         session.requireOurs(this, state);
         var secrets = new ClusterSecrets(local);
-        return servers(
+        return new Access(
                 state.nodePorts().stream().map(port -> "127.0.0.1:" + port).toList(),
                 password.isGiven()
                         ? login
                         : new NodeLogin(
-                                "", "", secrets.exist() ? secrets.passwordFile() : null, null),
-                run);
+                                "", "", secrets.exist() ? secrets.passwordFile() : null, null));
     }
 
     Servers servers(List<String> seeds, NodeLogin login, DataRun run) throws IOException {

@@ -5,9 +5,11 @@ import dev.dunlin.backup.Catalog;
 import dev.dunlin.backup.StoredBackup;
 import dev.dunlin.backup.load.Load;
 import dev.dunlin.backup.load.LoadCounts;
+import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.data.Results;
 import dev.dunlin.cli.output.Words;
+import dev.dunlin.controlplane.v1.Plan;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -26,6 +28,7 @@ import picocli.CommandLine.Mixin;
             "Examples:",
             "  clusterctl restore backups           the newest, into an empty cluster",
             "  clusterctl restore backups/20260301T020000.123Z --flush",
+            "  clusterctl restore backups --with-config --except olduser",
             "  clusterctl restore s3://bucket/shop --seed 10.0.0.5:6379"
         })
 final class RestoreCommand implements Callable<Integer> {
@@ -35,6 +38,8 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Mixin TargetOptions target = new TargetOptions();
 
+    @Mixin RestoreConfigurationOptions configuration = new RestoreConfigurationOptions();
+
     @Mixin DataOptions cluster = new DataOptions();
 
     RestoreCommand(Session session) {
@@ -43,6 +48,7 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        configuration.requireValid(target);
         return new DataRun(session.terminal()).run(cluster.output, this::work);
     }
 
@@ -51,8 +57,39 @@ final class RestoreCommand implements Callable<Integer> {
         StoredBackup backup = new Catalog(place.store(session.environment(), run)).chosen();
         run.progress()
                 .note("reading " + backup.address() + " (" + Words.bytes(backup.bytes()) + ")");
+        if (!configuration.isWanted()) {
+            Results.Result result = data(load, backup, run);
+            run.progress()
+                    .note(
+                            backup.hasConfiguration()
+                                    ? "note: settings and users are not restored without --with-config; --only-config restores them alone"
+                                    : "note: this backup has no settings and users, so --with-config cannot restore any");
+            return result;
+        }
+        byte[] content = RestoreConfigurationOptions.content(backup);
+        if (configuration.only) {
+            return Results.configured(backup, target.dryRun, restore(content, backup, run));
+        }
+        // The settings come first, because they decide whether the data fits.
+        load.requireTarget();
+        backup.verify(run.progress());
+        Plan plan = restore(content, backup, run);
+        if (!target.dryRun && plan.getStepsCount() > 0) {
+            target.stateBefore = "settings and users are restored, and no data was changed";
+        }
+        return Results.withConfiguration(data(load, backup, run), plan);
+    }
+
+    private Results.Result data(Load load, StoredBackup backup, DataRun run) throws IOException {
         LoadCounts tally = load.run(backup.inputs());
         return Results.loaded(
                 "Restore", List.of(backup.address()), target.dryRun, tally, run.seconds());
+    }
+
+    private Plan restore(byte[] content, StoredBackup backup, DataRun run) {
+        try (Connection connection = cluster.controlPlane(session, run)) {
+            return run.ask(() ->
+                    configuration.run(session, connection, content, target, "restore of " + backup.name()));
+        }
     }
 }

@@ -26,7 +26,7 @@ final class TargetOptions {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Flush without asking.")
+            description = "Do not ask for confirmation.")
     boolean yes;
 
     @Option(
@@ -50,6 +50,9 @@ final class TargetOptions {
             description = "Write even if the data seems not to fit under the target's maxmemory.")
     boolean skipMemoryCheck;
 
+    /// What an error leaves behind while no data has been written.
+    String stateBefore = "nothing was changed";
+
     Load load(Session session, DataOptions cluster, DataRun run) throws IOException {
         if (flush && merge) {
             throw CliException.usage("--flush and --merge are mutually exclusive", "leave one out");
@@ -67,7 +70,7 @@ final class TargetOptions {
                         dryRun,
                         keys -> approve(session.terminal(), run, keys));
         var load = new Load(cluster.servers(session, run), options, run.progress());
-        run.stateNow(() -> Results.stateOf(load));
+        run.stateNow(() -> Results.stateOf(load, stateBefore));
         return load;
     }
 
@@ -79,7 +82,7 @@ final class TargetOptions {
             throw new CliException(
                     ExitCode.NEEDS_APPROVAL,
                     "confirmation is needed to delete " + toDelete,
-                    "nothing was changed",
+                    stateBefore,
                     "the same with --yes");
         }
     }

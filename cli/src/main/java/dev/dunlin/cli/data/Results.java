@@ -8,7 +8,9 @@ import dev.dunlin.backup.load.LoadCounts;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Table;
 import dev.dunlin.cli.output.Words;
+import dev.dunlin.controlplane.v1.Plan;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -126,14 +128,34 @@ public final class Results {
         return new Result(text, document);
     }
 
+    /// {@return the result of a restore of settings and users alone}
+    public static Result configured(StoredBackup backup, boolean dryRun, Plan plan) {
+        var document = Document.of("Restore");
+        document.put("spec", new TreeMap<>(Map.of("sources", List.of(backup.address()), "dryRun", dryRun)));
+        String what =
+                plan.getStepsCount() == 0
+                        ? "No setting or user to restore"
+                        : (dryRun ? "Would restore" : "Restored") + " settings and users";
+        return withConfiguration(new Result(what + " from " + backup.address() + "\n", document), plan);
+    }
+
+    /// {@return the result, whose document also has the plan for settings and users}
+    public static Result withConfiguration(Result result, Plan plan) {
+        var document = new LinkedHashMap<>(result.document());
+        document.put("configuration", Document.of(plan));
+        return new Result(result.text(), document);
+    }
+
     public static Result timesReleased() {
         return new Result("All keys have their real expiry times\n", Document.of("Import"));
     }
 
     /// {@return what a failure has left behind}
-    public static String stateOf(Load load) {
+    ///
+    /// @param before that, as long as no data has been written
+    public static String stateOf(Load load, String before) {
         return switch (load.state()) {
-            case UNCHANGED -> "nothing was changed";
+            case UNCHANGED -> before;
             case PARTIAL -> "the target has a part of the data; --flush starts over";
             case PARTIAL_TIMES_HELD ->
                     "the target has a part of the data, which does not expire; --flush starts over, and clusterctl import --release-times keeps it and restores its TTLs";

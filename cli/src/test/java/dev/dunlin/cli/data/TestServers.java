@@ -232,11 +232,15 @@ final class TestServers implements Closeable {
         each("FUNCTION", "FLUSH");
     }
 
+    /// {@return a clusterctl that keeps its journals beside these servers}
+    Cli cli() {
+        return new Cli(directory).with("XDG_STATE_HOME", directory.toString());
+    }
+
     /// Runs clusterctl on these servers, and expects an exit status. {@return all that it printed}
     String clusterctl(int status, Object... arguments) {
         var result =
-                new Cli(directory)
-                        .run(
+                cli().run(
                                 Stream.concat(Stream.of(arguments), Stream.of("--seed", address()))
                                         .map(Object::toString)
                                         .toArray(String[]::new));

@@ -95,8 +95,9 @@ public final class ConfigurationBackup {
         }
         var set = new TreeMap<ConfigItem, String>();
         var warnings = new ArrayList<String>();
-        saved.entries()
-                .forEach((item, entry) -> {
+        saved.values()
+                .forEach((item, value) -> {
+                    StoredConfiguration.Entry entry = Objects.requireNonNull(saved.entries().get(item));
                     if (!except.contains(item.name())
                             && !item.equals(VOTERS)
                             && !saved.isDeleted(item)
@@ -107,7 +108,7 @@ public final class ConfigurationBackup {
                             warnings.add("the " + name + " stays as it is: " + kept);
                             return;
                         }
-                        set.put(item, entry.value());
+                        set.put(item, value);
                         if (item.kind() == ConfigItem.Kind.USER && values(item, now).isEmpty()) {
                             warnings.add(
                                     "the "

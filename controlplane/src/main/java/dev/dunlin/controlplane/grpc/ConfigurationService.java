@@ -114,6 +114,17 @@ public final class ConfigurationService
                 () -> ChangeCalls.run(changes, request.getOptions(), () -> plan(request)));
     }
 
+    /// {@return the plan that stores the file `configuration` of a backup} It fails as a call does.
+    ///
+    /// Only a caller in this process can ask for it: `clusterctl restore` needs no running control plane.
+    public dev.dunlin.controlplane.v1.Plan planRestore(byte[] content, List<String> except) {
+        try {
+            return ProtoMapper.plan(configuration.restore(new String(content, ISO_8859_1), bytes(except)));
+        } catch (Refused e) {
+            throw Replies.refusal(e);
+        }
+    }
+
     private Plan plan(ChangeConfigurationRequest request) throws Refused {
         return switch (request.getChangeCase()) {
             case SET_SETTINGS ->

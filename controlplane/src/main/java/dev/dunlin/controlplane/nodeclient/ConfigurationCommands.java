@@ -7,8 +7,10 @@ import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.configuration.SharedSettings;
 import dev.dunlin.controlplane.topology.HostPort;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// Reads and writes a node's settings, users and function libraries.
@@ -100,6 +102,18 @@ public record ConfigurationCommands(NodeClient client) {
                     fields.getOrDefault("library_code", new Reply.Nil()).string());
         }
         return libraries;
+    }
+
+    /// {@return the users that these nodes' replication and this control plane log in as, as far as the nodes say}
+    public Set<String> logins(List<HostPort> nodes) throws NodeException {
+        var users = new HashSet<String>();
+        for (HostPort node : nodes) {
+            List<Reply> replies =
+                    client.pipeline(node, 0, List.of(List.of("ACL", "WHOAMI"), List.of("CONFIG", "GET", "masteruser")));
+            users.add(replies.getFirst().string());
+            replies.getLast().fields().values().forEach(value -> users.add(value.string()));
+        }
+        return users;
     }
 
     /// Sets one item until the node restarts.

@@ -5,6 +5,7 @@ import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.ChangeWarnings;
 import dev.dunlin.controlplane.configuration.ClusterConfiguration;
+import dev.dunlin.controlplane.configuration.ConfigurationBackup;
 import dev.dunlin.controlplane.configuration.ItemText;
 import dev.dunlin.controlplane.configuration.NodeUsage;
 import dev.dunlin.controlplane.configuration.SharedSettings;
@@ -205,6 +206,25 @@ public final class ConfigurationChanges {
                                         new ConfigItem(ConfigItem.Kind.LIBRARY, name.group(1)),
                                         code),
                                 List.of()));
+    }
+
+    /// Plans to store the items of a backup; see [ConfigurationBackup#restore].
+    public Plan restore(String content, List<String> except) throws Refused {
+        Set<String> reserved;
+        try {
+            reserved = commands.logins(changes.snapshot().answering(_ -> true));
+        } catch (NodeException e) {
+            throw new Refused(Refused.Code.UNREACHABLE, "no answer from " + e.text(), "clusterctl check");
+        }
+        var warnings = new ArrayList<String>();
+        Plan plan =
+                plan(now -> {
+                    var restore =
+                            ConfigurationBackup.restore(StoredConfiguration.parse(content), now, except, reserved);
+                    warnings.addAll(restore.warnings());
+                    return now.stored().next(restore.set(), List.of());
+                });
+        return changes.keep(plan.withWarnings(warnings));
     }
 
     /// Plans to store a library as the primaries have it.
