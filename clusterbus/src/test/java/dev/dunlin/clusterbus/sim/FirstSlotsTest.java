@@ -54,8 +54,8 @@ class FirstSlotsTest {
         cluster.runFor(2_000);
 
         assertThat(first.command(add(0))).isEqualTo(CommandResult.OK);
-        assertThat(first.command(add(1)).toString()).contains("only by CLUSTER MIGRATESLOTS");
-        assertThat(cluster.node(1).command(add(0)).toString()).contains("Slot 0 is already busy");
+        assertThat(first.command(add(1))).asString().contains("only by CLUSTER MIGRATESLOTS");
+        assertThat(cluster.node(1).command(add(0))).asString().contains("Slot 0 is already busy");
     }
 
     private static SimCluster losslessWithoutSlots(long seed) {
