@@ -15,7 +15,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -29,7 +28,7 @@ final class Clusterctl implements AutoCloseable {
     private static final String CONTROL_PLANE = "dunlin-controlplane";
     private static final Pattern READY =
             Pattern.compile("control plane ready host=\\S+ port=(\\d+) ");
-    private static final Pattern WORKFLOW = Pattern.compile("wf-\\d+");
+    private static final Pattern WORKFLOW = Pattern.compile("(?:started|workflow) (wf-\\d+)");
     private static final long START_MS = 60_000;
 
     /// Far above every `--timeout` that faults give.
@@ -58,11 +57,11 @@ final class Clusterctl implements AutoCloseable {
             return exitCode >= 2 && exitCode <= 4;
         }
 
-        /// {@return the workflow that it has started or followed}
+        /// {@return the workflow that it has detached from, or that has not succeeded}
         Optional<String> workflow() {
             return isRefused()
                     ? Optional.empty()
-                    : WORKFLOW.matcher(output).results().map(MatchResult::group).findFirst();
+                    : WORKFLOW.matcher(output).results().map(match -> match.group(1)).findFirst();
         }
 
         /// {@return the last lines of the output, on one line}
