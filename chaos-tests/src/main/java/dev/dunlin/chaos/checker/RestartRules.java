@@ -35,7 +35,9 @@ public final class RestartRules {
 
     /// {@return the items that differ between two reads} Only a key whose TTL has ended may be gone.
     public static List<String> changed(
-            Map<String, NodeContent> before, Map<String, NodeContent> after, Expectations expected) {
+            Map<String, NodeContent> before,
+            Map<String, NodeContent> after,
+            Expectations expected) {
         List<String> found = new ArrayList<>();
         before.forEach((node, first) -> {
             NodeContent second = after.get(node);

@@ -98,7 +98,8 @@ final class ContentReader {
 
     private List<List<String>> groups(String stream) {
         return list("XINFO", "GROUPS", stream).stream()
-                .map(group -> GROUP_FIELDS.stream().map(name -> field(group, name).asText()).toList())
+                .map(group ->
+                        GROUP_FIELDS.stream().map(name -> field(group, name).asText()).toList())
                 .toList();
     }
 

@@ -102,7 +102,9 @@ public final class FinalRestart {
                             "a restart of all nodes changes no key, TTL, function, user or setting",
                             changed.get()));
             claims.add(
-                    claim("after the restart every node has what the operations left", unexpected()));
+                    claim(
+                            "after the restart every node has what the operations left",
+                            unexpected()));
         }
         return claims;
     }
@@ -184,7 +186,8 @@ public final class FinalRestart {
                                     probe.ask("INFO", "persistence")
                                             .filter(info ->
                                                     info.contains("aof_rewrite_in_progress:0")
-                                                            && info.contains("aof_rewrite_scheduled:0"))
+                                                            && info.contains(
+                                                                    "aof_rewrite_scheduled:0"))
                                             .isPresent());
         }
     }

@@ -52,11 +52,7 @@ public final class JudgedClient implements KeyClient {
     /// A client that binds to the address of `group`.
     public JudgedClient(
             Cluster cluster, Recorder recorder, ChaosNode node, String group, Duration timeout) {
-        this(
-                cluster,
-                recorder,
-                cluster.client(node.address(), group, timeout),
-                node);
+        this(cluster, recorder, cluster.client(node.address(), group, timeout), node);
     }
 
     /// A client whose `socket` leads to `node`, directly or through a relay.

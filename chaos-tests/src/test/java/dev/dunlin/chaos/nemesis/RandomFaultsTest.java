@@ -90,7 +90,9 @@ class RandomFaultsTest {
                 FaultTypes.DIRECT.stream().filter(FaultType::isPair).map(FaultType::name).toList();
 
         for (int seed = 0; seed < 100; seed++) {
-            assertThat(RandomFaults.plan(FaultTypes.DIRECT, Duration.ofMinutes(2), 1000, 2500, seed))
+            assertThat(
+                            RandomFaults.plan(
+                                    FaultTypes.DIRECT, Duration.ofMinutes(2), 1000, 2500, seed))
                     .extracting(ScheduledFault::name)
                     .contains("commit-replica-link", "file-restart-shard")
                     .containsAll(pairs);

@@ -56,7 +56,13 @@ final class ClusterFormation {
                                                 .isPresent()) {
                                     return true;
                                 }
-                                replies.add(probe.invoke("CLUSTER", "DURABILITY", "LOSSLESS", "MIN-COPIES", Integer.toString(copies)));
+                                replies.add(
+                                        probe.invoke(
+                                                "CLUSTER",
+                                                "DURABILITY",
+                                                "LOSSLESS",
+                                                "MIN-COPIES",
+                                                Integer.toString(copies)));
                                 return false;
                             });
             if (!switched) {

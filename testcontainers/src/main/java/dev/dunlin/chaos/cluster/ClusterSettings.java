@@ -72,7 +72,11 @@ public record ClusterSettings(
     /// {@return the settings of one node without cluster mode}
     public static ClusterSettings standalone(Map<String, String> directives) {
         return new ClusterSettings(
-                1, 0, 1000, directives, new Options(false, 0, false, List.of(), Durability.ASYNC, 1, false));
+                1,
+                0,
+                1000,
+                directives,
+                new Options(false, 0, false, List.of(), Durability.ASYNC, 1, false));
     }
 
     /// {@return a copy in which each node has a private disk of this size}
@@ -83,7 +87,9 @@ public record ClusterSettings(
                         bytes,
                         options.fakeClock(),
                         options.launcher(),
-                        options.durability(), options.minCopies(), options.tls()));
+                        options.durability(),
+                        options.minCopies(),
+                        options.tls()));
     }
 
     /// {@return a copy in which each node has a wall clock of its own}
@@ -94,7 +100,9 @@ public record ClusterSettings(
                         options.diskBytes(),
                         true,
                         options.launcher(),
-                        options.durability(), options.minCopies(), options.tls()));
+                        options.durability(),
+                        options.minCopies(),
+                        options.tls()));
     }
 
     /// {@return a copy in which this program starts each server}
@@ -105,7 +113,9 @@ public record ClusterSettings(
                         options.diskBytes(),
                         options.fakeClock(),
                         List.copyOf(launcher),
-                        options.durability(), options.minCopies(), options.tls()));
+                        options.durability(),
+                        options.minCopies(),
+                        options.tls()));
     }
 
     /// {@return a copy with this mode}
@@ -115,17 +125,36 @@ public record ClusterSettings(
                         options.clustered(),
                         options.diskBytes(),
                         options.fakeClock(),
-                        options.launcher(), mode, options.minCopies(), options.tls()));
+                        options.launcher(),
+                        mode,
+                        options.minCopies(),
+                        options.tls()));
     }
 
     /// {@return a copy with this `min-copies` for lossless mode}
     public ClusterSettings withMinCopies(int copies) {
-        return with(new Options(options.clustered(), options.diskBytes(), options.fakeClock(), options.launcher(), options.durability(), copies, options.tls()));
+        return with(
+                new Options(
+                        options.clustered(),
+                        options.diskBytes(),
+                        options.fakeClock(),
+                        options.launcher(),
+                        options.durability(),
+                        copies,
+                        options.tls()));
     }
 
     /// {@return a copy with or without TLS and ACL users}
     public ClusterSettings withTls(boolean tls) {
-        return with(new Options(options.clustered(), options.diskBytes(), options.fakeClock(), options.launcher(), options.durability(), options.minCopies(), tls));
+        return with(
+                new Options(
+                        options.clustered(),
+                        options.diskBytes(),
+                        options.fakeClock(),
+                        options.launcher(),
+                        options.durability(),
+                        options.minCopies(),
+                        tls));
     }
 
     /// {@return a copy that also has these directives, unless it sets them already}

@@ -98,7 +98,9 @@ public record ServerUnderTest(ServerKind kind, String label, Path executable) {
         if (settings.isOneShard()) {
             directive(command, "cluster-voters", "all");
             directive(
-                    command, tls ? "tls-primary-port" : "primary-port", Integer.toString(ClusterSettings.primaryPortOf(port)));
+                    command,
+                    tls ? "tls-primary-port" : "primary-port",
+                    Integer.toString(ClusterSettings.primaryPortOf(port)));
         }
         settings.directives().forEach((name, value) -> directive(command, name, value));
         return command;
