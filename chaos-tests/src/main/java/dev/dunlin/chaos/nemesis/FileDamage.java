@@ -55,7 +55,9 @@ record FileDamage(Path dir, Path file, Kind kind, double place, int bit) {
         return list(dir).stream()
                 .filter(FileDamage::isIncrement)
                 .max(Comparator.comparingLong(file -> dir.resolve(file).toFile().lastModified()))
-                .map(file -> new FileDamage(dir, file, Kind.TRUNCATED, random.nextDouble(0.95, 0.995), 0))
+                .map(file ->
+                        new FileDamage(
+                                dir, file, Kind.TRUNCATED, random.nextDouble(0.95, 0.995), 0))
                 .orElseThrow(() -> new NotInjectedException(dir + " has no increment"));
     }
 
@@ -124,7 +126,11 @@ record FileDamage(Path dir, Path file, Kind kind, double place, int bit) {
     /// Damaged files that the node has set aside are left out, because it never reads them again.
     private static List<Path> list(Path dir) {
         try (Stream<Path> paths = Files.walk(dir)) {
-            return paths.filter(Files::isRegularFile).map(dir::relativize).filter(file -> !file.toString().contains(".damaged")).sorted().toList();
+            return paths.filter(Files::isRegularFile)
+                    .map(dir::relativize)
+                    .filter(file -> !file.toString().contains(".damaged"))
+                    .sorted()
+                    .toList();
         } catch (IOException | UncheckedIOException e) {
             throw new NotInjectedException("cannot list " + dir + ": " + e);
         }

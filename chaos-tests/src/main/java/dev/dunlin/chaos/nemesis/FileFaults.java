@@ -42,7 +42,10 @@ final class FileFaults {
         this.node = node;
         cluster = context.cluster;
         writeSnapshot();
-        FileDamage chosen = tail ? FileDamage.chooseTail(node.dataDir(), context.random) : FileDamage.choose(node.dataDir(), context.random);
+        FileDamage chosen =
+                tail
+                        ? FileDamage.chooseTail(node.dataDir(), context.random)
+                        : FileDamage.choose(node.dataDir(), context.random);
         // In an asynchronous cluster, deleting nodes.conf makes a new node, as in Redis.
         boolean losesId = chosen.deletes("nodes.conf") && !context.admin.isLossless();
         damage = losesId ? chosen.emptying() : chosen;
@@ -60,7 +63,10 @@ final class FileFaults {
         boolean tail = context.random.nextDouble() < TAIL_PROBABILITY;
         boolean anyMember = context.admin.isLossless();
         return prepare(
-                context, anyMember ? context::victim : context::replica, tail, FileFaults::restartFirst);
+                context,
+                anyMember ? context::victim : context::replica,
+                tail,
+                FileFaults::restartFirst);
     }
 
     static Fault running(FaultContext context) {
@@ -68,13 +74,17 @@ final class FileFaults {
     }
 
     private static Fault prepare(
-            FaultContext context, Supplier<ChaosNode> victim, boolean tail, Function<FileFaults, Fault> fault) {
+            FaultContext context,
+            Supplier<ChaosNode> victim,
+            boolean tail,
+            Function<FileFaults, Fault> fault) {
         ServerKind kind = context.cluster.server().kind();
         require(
                 kind != ServerKind.REDIS && kind != ServerKind.CONTROL,
                 "this server does not repair its files");
         context.reserve(Reservations.DAMAGE);
-        return context.destructive(victim, node -> fault.apply(new FileFaults(context, node, tail)));
+        return context.destructive(
+                victim, node -> fault.apply(new FileFaults(context, node, tail)));
     }
 
     private Fault restartNode() {
