@@ -502,7 +502,7 @@ final class NodeParts {
                 loadProgress,
                 appendOnly,
                 persistence,
-                List.of(incarnation::checkFile, membership::checkFiles),
+                List.of(incarnation::checkFile, membership::checkFiles, onDamage -> storedConfiguration.checkFiles(background, this::offer, onDamage)),
                 background);
     }
 

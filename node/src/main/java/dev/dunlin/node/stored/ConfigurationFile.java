@@ -144,6 +144,15 @@ final class ConfigurationFile {
         }
     }
 
+    /// {@return a file that does not hold `expected`, or null} It changes nothing, so any thread may call it.
+    @Nullable Path differing(StoredConfiguration expected) throws IOException {
+        String text = expected.text();
+        if (!text.equals(text(plain))) {
+            return plain;
+        }
+        return text.equals(verified(text(copy))) ? null : copy;
+    }
+
     /// Throws if the old content stays. Otherwise the node has the new content after a restart.
     void write(StoredConfiguration configuration) throws IOException {
         String text = configuration.text();

@@ -11,11 +11,14 @@ import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,6 +81,46 @@ public final class ConfigurationStore {
                         + cause.getMessage()
                         + ". Replace it and its .copy by those of another node, and run clusterctl config sync when this node is up",
                 cause);
+    }
+
+    /// Starts to compare the files with the configuration in memory, and writes them again if they differ.
+    ///
+    /// @param loop runs a task on the node's loop
+    /// @param onDamage gets the name of a damaged file, on the loop
+    public void checkFiles(Executor background, Executor loop, Consumer<String> onDamage) {
+        StoredConfiguration expected = current;
+        if (expected.version() == 0) {
+            return;
+        }
+        background.execute(() -> {
+            try {
+                Path damaged = file.differing(expected);
+                if (damaged != null) {
+                    loop.execute(() -> repair(expected, damaged, onDamage));
+                }
+            } catch (IOException e) {
+                LOG.warn("cannot check the stored configuration reason=\"{}\"", e.toString());
+            }
+        });
+    }
+
+    private void repair(StoredConfiguration expected, Path damaged, Consumer<String> onDamage) {
+        // A new version may have replaced the files during the check.
+        if (current.equals(expected)) {
+            onDamage.accept(damaged.toString());
+            writeOrLog(current);
+        }
+    }
+
+    private void writeOrLog(StoredConfiguration content) {
+        try {
+            file.write(content);
+        } catch (IOException e) {
+            LOG.error(
+                    "cannot write the stored configuration file={} reason=\"{}\"",
+                    file.path(),
+                    e.getMessage());
+        }
     }
 
     public StoredConfiguration current() {
@@ -191,14 +234,7 @@ public final class ConfigurationStore {
     void adopt(StoredConfiguration next, UserSources users) throws ConfigurationRefused {
         check(next, users, User.DEFAULT);
         var _ = storedSettings.apply(next.setSince(current), next.removedSince(current));
-        try {
-            file.write(next);
-        } catch (IOException e) {
-            LOG.error(
-                    "cannot write the stored configuration file={} reason=\"{}\"",
-                    file.path(),
-                    e.getMessage());
-        }
+        writeOrLog(next);
         finish(next, users);
     }
 

@@ -51,7 +51,9 @@ class ConfigurationFileTest {
         }
 
         for (byte[] damaged : damages) {
+            assertThat(file.differing(FIRST)).isNull();
             Files.write(path, damaged);
+            assertThat(file.differing(FIRST)).isEqualTo(path);
             assertThat(file.read()).isEqualTo(FIRST);
             assertThat(path).hasBinaryContent(intact);
             assertThat(dir.resolve(name + ".damaged")).hasBinaryContent(damaged);
