@@ -139,7 +139,8 @@ public final class Connection implements AutoCloseable {
     public static Connection inProcess(List<String> seeds, Path dataDirectory, NodeLogin login) {
         try {
             var controlPlane = InProcessControlPlane.start(dataDirectory, seeds, login);
-            return new Connection(seeds.getFirst(), controlPlane.channel(), controlPlane, true, false);
+            return new Connection(
+                    seeds.getFirst(), controlPlane.channel(), controlPlane, true, false);
         } catch (IllegalArgumentException e) {
             throw new CliException(
                     ExitCode.USAGE,

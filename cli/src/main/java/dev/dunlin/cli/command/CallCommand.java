@@ -115,7 +115,8 @@ final class CallCommand implements Callable<Integer> {
                         .build();
         List<NodeReply> nodes = connection.call(c -> c.nodes().call(question)).getNodesList();
         if (nodes.isEmpty()
-                || nodes.stream().anyMatch(node -> HarmlessCommands.contains(words, node.getReply()))) {
+                || nodes.stream()
+                        .anyMatch(node -> HarmlessCommands.contains(words, node.getReply()))) {
             return;
         }
         // The arguments may be passwords.

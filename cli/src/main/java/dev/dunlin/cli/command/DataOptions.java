@@ -54,7 +54,9 @@ final class DataOptions extends LocalOptions {
     Connection controlPlane(Session session, DataRun run) {
         Access nodes = access(session, run);
         return Connection.inProcess(
-                nodes.seeds(), session.environment().seedDirectory(nodes.seeds().getFirst()), nodes.login());
+                nodes.seeds(),
+                session.environment().seedDirectory(nodes.seeds().getFirst()),
+                nodes.login());
     }
 
     private Access access(Session session, DataRun run) {

@@ -11,9 +11,29 @@ final class HarmlessCommands {
     /// The flag `admin` does not tell reading from changing. These commands and subcommands have it, and only read or save.
     private static final Set<String> HARMLESS_ADMIN =
             Set.of(
-                    "bgrewriteaof", "bgsave", "lastsave", "role", "save", "saveconfig", "check", "count-failure-reports", "doctor",
-                    "dryrun", "get", "getslotmigrations", "getuser", "graph", "histogram", "history", "latest", "len", "list", "log",
-                    "replicas", "slaves", "users");
+                    "bgrewriteaof",
+                    "bgsave",
+                    "lastsave",
+                    "role",
+                    "save",
+                    "saveconfig",
+                    "check",
+                    "count-failure-reports",
+                    "doctor",
+                    "dryrun",
+                    "get",
+                    "getslotmigrations",
+                    "getuser",
+                    "graph",
+                    "histogram",
+                    "history",
+                    "latest",
+                    "len",
+                    "list",
+                    "log",
+                    "replicas",
+                    "slaves",
+                    "users");
 
     /// SCRIPT FLUSH and the KILL of a script have no flag that says what they do.
     private static final Set<String> DESTRUCTIVE = Set.of("flush", "kill");
@@ -47,7 +67,8 @@ final class HarmlessCommands {
     private static boolean isHarmless(List<Reply> row) {
         String verb = name(row).substring(name(row).indexOf('|') + 1);
         List<String> flags = texts(row.get(FLAGS));
-        boolean runsScript = flags.contains("movablekeys") && texts(row.get(CATEGORIES)).contains("@scripting");
+        boolean runsScript =
+                flags.contains("movablekeys") && texts(row.get(CATEGORIES)).contains("@scripting");
         return !flags.contains("write")
                 && !DESTRUCTIVE.contains(verb)
                 && (!runsScript || flags.contains("readonly"))

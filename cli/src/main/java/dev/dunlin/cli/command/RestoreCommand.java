@@ -89,7 +89,8 @@ final class RestoreCommand implements Callable<Integer> {
     private Plan restore(byte[] content, StoredBackup backup, DataRun run) {
         try (Connection connection = cluster.controlPlane(session, run)) {
             return run.ask(() ->
-                    configuration.run(session, connection, content, target, "restore of " + backup.name()));
+                    configuration.run(
+                            session, connection, content, target, "restore of " + backup.name()));
         }
     }
 }

@@ -37,32 +37,44 @@ final class RestoreConfigurationOptions {
     void requireValid(TargetOptions target) {
         if (only && (with || target.flush || target.merge)) {
             throw CliException.usage(
-                    "--only-config writes no data, so it excludes --with-config, --flush and --merge", "leave one out");
+                    "--only-config writes no data, so it excludes --with-config, --flush and --merge",
+                    "leave one out");
         }
         if (!except.isEmpty() && !isWanted()) {
-            throw CliException.usage("--except is for settings and users", "add --with-config or --only-config");
+            throw CliException.usage(
+                    "--except is for settings and users", "add --with-config or --only-config");
         }
     }
 
     static byte[] content(StoredBackup backup) throws IOException {
-        return
-                backup.configuration()
-                        .orElseThrow(() ->
-                                new CliException(
-                                        ExitCode.PRECONDITION,
-                                        "the backup " + backup.address() + " has no settings and users",
-                                        "nothing was changed",
-                                        "clusterctl restore without --with-config and --only-config"));
+        return backup.configuration()
+                .orElseThrow(() ->
+                        new CliException(
+                                ExitCode.PRECONDITION,
+                                "the backup " + backup.address() + " has no settings and users",
+                                "nothing was changed",
+                                "clusterctl restore without --with-config and --only-config"));
     }
 
     /// Shows the plan on stderr, because stdout is for the result of the restore, and carries it out as the options say. {@return it}
     Plan run(
-            Session session, Connection connection, byte[] content, TargetOptions target, String reason) {
+            Session session,
+            Connection connection,
+            byte[] content,
+            TargetOptions target,
+            String reason) {
         Plan plan = connection.call(c -> c.planRestore(content, except));
         Terminal own = session.terminal();
         var terminal =
                 new Terminal(
-                        own.in(), own.err(), own.err(), own.interactive(), own.errIsTerminal(), own.errIsTerminal(), false, 0);
+                        own.in(),
+                        own.err(),
+                        own.err(),
+                        own.interactive(),
+                        own.errIsTerminal(),
+                        own.errIsTerminal(),
+                        false,
+                        0);
         var options = new ChangeOptions();
         options.dryRun = target.dryRun;
         options.yes = target.yes;
@@ -71,7 +83,11 @@ final class RestoreConfigurationOptions {
             plan.getStepsList().forEach(step -> session.note(Words.printable(step)));
         }
         var _ =
-                new ChangeFlow(new Session(terminal, session.environment()), connection, OutputFormat.TABLE, options)
+                new ChangeFlow(
+                                new Session(terminal, session.environment()),
+                                connection,
+                                OutputFormat.TABLE,
+                                options)
                         .run(plan, "the same with --yes");
         return plan;
     }

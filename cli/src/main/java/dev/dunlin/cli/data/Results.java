@@ -131,12 +131,15 @@ public final class Results {
     /// {@return the result of a restore of settings and users alone}
     public static Result configured(StoredBackup backup, boolean dryRun, Plan plan) {
         var document = Document.of("Restore");
-        document.put("spec", new TreeMap<>(Map.of("sources", List.of(backup.address()), "dryRun", dryRun)));
+        document.put(
+                "spec",
+                new TreeMap<>(Map.of("sources", List.of(backup.address()), "dryRun", dryRun)));
         String what =
                 plan.getStepsCount() == 0
                         ? "No setting or user to restore"
                         : (dryRun ? "Would restore" : "Restored") + " settings and users";
-        return withConfiguration(new Result(what + " from " + backup.address() + "\n", document), plan);
+        return withConfiguration(
+                new Result(what + " from " + backup.address() + "\n", document), plan);
     }
 
     /// {@return the result, whose document also has the plan for settings and users}

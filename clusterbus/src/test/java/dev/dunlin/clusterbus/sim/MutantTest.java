@@ -122,10 +122,7 @@ class MutantTest {
                                 "engine/LosslessRefusals.java",
                                 "|| takesLosslessSlots(command, core)",
                                 ""),
-                        new Edit(
-                                "engine/RecordStore.java",
-                                "found.add(record);",
-                                "")),
+                        new Edit("engine/RecordStore.java", "found.add(record);", "")),
                 Mutant.of(
                         "a write is committed below min-copies",
                         new Edit(

@@ -97,7 +97,8 @@ public final class ConfigurationBackup {
         var warnings = new ArrayList<String>();
         saved.values()
                 .forEach((item, value) -> {
-                    StoredConfiguration.Entry entry = Objects.requireNonNull(saved.entries().get(item));
+                    StoredConfiguration.Entry entry =
+                            Objects.requireNonNull(saved.entries().get(item));
                     if (!except.contains(item.name())
                             && !item.equals(VOTERS)
                             && !saved.isDeleted(item)

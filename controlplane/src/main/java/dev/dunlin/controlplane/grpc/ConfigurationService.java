@@ -119,7 +119,8 @@ public final class ConfigurationService
     /// Only a caller in this process can ask for it: `clusterctl restore` needs no running control plane.
     public dev.dunlin.controlplane.v1.Plan planRestore(byte[] content, List<String> except) {
         try {
-            return ProtoMapper.plan(configuration.restore(new String(content, ISO_8859_1), bytes(except)));
+            return ProtoMapper.plan(
+                    configuration.restore(new String(content, ISO_8859_1), bytes(except)));
         } catch (Refused e) {
             throw Replies.refusal(e);
         }

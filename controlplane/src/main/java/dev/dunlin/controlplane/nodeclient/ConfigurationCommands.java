@@ -109,7 +109,12 @@ public record ConfigurationCommands(NodeClient client) {
         var users = new HashSet<String>();
         for (HostPort node : nodes) {
             List<Reply> replies =
-                    client.pipeline(node, 0, List.of(List.of("ACL", "WHOAMI"), List.of("CONFIG", "GET", "masteruser")));
+                    client.pipeline(
+                            node,
+                            0,
+                            List.of(
+                                    List.of("ACL", "WHOAMI"),
+                                    List.of("CONFIG", "GET", "masteruser")));
             users.add(replies.getFirst().string());
             replies.getLast().fields().values().forEach(value -> users.add(value.string()));
         }

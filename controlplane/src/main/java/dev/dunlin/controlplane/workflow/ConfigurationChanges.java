@@ -214,13 +214,15 @@ public final class ConfigurationChanges {
         try {
             reserved = commands.logins(changes.snapshot().answering(_ -> true));
         } catch (NodeException e) {
-            throw new Refused(Refused.Code.UNREACHABLE, "no answer from " + e.text(), "clusterctl check");
+            throw new Refused(
+                    Refused.Code.UNREACHABLE, "no answer from " + e.text(), "clusterctl check");
         }
         var warnings = new ArrayList<String>();
         Plan plan =
                 plan(now -> {
                     var restore =
-                            ConfigurationBackup.restore(StoredConfiguration.parse(content), now, except, reserved);
+                            ConfigurationBackup.restore(
+                                    StoredConfiguration.parse(content), now, except, reserved);
                     warnings.addAll(restore.warnings());
                     return now.stored().next(restore.set(), List.of());
                 });

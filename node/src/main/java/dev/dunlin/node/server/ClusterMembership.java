@@ -111,7 +111,7 @@ final class ClusterMembership implements AutoCloseable {
                         dataIncarnation,
                         loop.clock(),
                         loop::idleMs,
-                    configuration::announced);
+                        configuration::announced);
         return started;
     }
 

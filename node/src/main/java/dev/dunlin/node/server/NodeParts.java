@@ -502,7 +502,11 @@ final class NodeParts {
                 loadProgress,
                 appendOnly,
                 persistence,
-                List.of(incarnation::checkFile, membership::checkFiles, onDamage -> storedConfiguration.checkFiles(background, this::offer, onDamage)),
+                List.of(
+                        incarnation::checkFile,
+                        membership::checkFiles,
+                        onDamage ->
+                                storedConfiguration.checkFiles(background, this::offer, onDamage)),
                 background);
     }
 
