@@ -17,13 +17,12 @@ import dev.dunlin.controlplane.v1.CreateClusterRequest;
 import dev.dunlin.controlplane.v1.DurabilityMode;
 import dev.dunlin.controlplane.v1.GetStatusRequest;
 import dev.dunlin.controlplane.v1.ListWorkflowsRequest;
+import dev.dunlin.controlplane.v1.RetryWorkflowRequest;
 import dev.dunlin.controlplane.v1.SetDurabilityRequest;
 import dev.dunlin.controlplane.v1.Workflow;
-import dev.dunlin.controlplane.v1.WorkflowState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -275,7 +274,7 @@ final class UpCommand implements Callable<Integer> {
     }
 
     /// Joins the nodes into one cluster. If an earlier run was interrupted while doing so, waits
-    /// for its workflow.
+    /// for its workflow. A workflow that has failed, because a node was down, is retried.
     private void create(Connection connection, ClusterState state) {
         Workflow unfinished =
                 connection
@@ -285,28 +284,32 @@ final class UpCommand implements Callable<Integer> {
                         .filter(workflow -> workflow.getKind().equals("CREATE_CLUSTER"))
                         .findFirst()
                         .orElse(Workflow.getDefaultInstance());
-        boolean going =
-                unfinished.getState() == WorkflowState.WORKFLOW_STATE_RUNNING
-                        || unfinished.getState() == WorkflowState.WORKFLOW_STATE_SUCCEEDED;
-        var addresses = state.nodePorts().stream().map(port -> "127.0.0.1:" + port).toList();
-        Workflow workflow = going ? unfinished : start(connection, addresses, state.replicas());
+        var retry = RetryWorkflowRequest.newBuilder().setId(unfinished.getId()).build();
+        Workflow workflow =
+                switch (unfinished.getState()) {
+                    case WORKFLOW_STATE_RUNNING, WORKFLOW_STATE_SUCCEEDED -> unfinished;
+                    case WORKFLOW_STATE_FAILED -> connection.call(c -> c.workflows().retry(retry));
+                    default -> start(connection, state);
+                };
         Workflow ended = new WorkflowWatcher(session.terminal(), connection).watch(workflow, 0);
         WorkflowWatcher.requireSuccess(ended);
     }
 
-    private static Workflow start(
-            Connection connection, List<String> addresses, int replicasPerShard) {
+    private static Workflow start(Connection connection, ClusterState state) {
+        var addresses = state.nodePorts().stream().map(port -> "127.0.0.1:" + port).toList();
         var request =
                 CreateClusterRequest.newBuilder()
                         .addAllAddresses(addresses)
-                        .setReplicasPerShard(replicasPerShard)
+                        .setReplicasPerShard(state.replicas())
+                        .setLossless(state.appendfsync() != null)
                         // A new cluster with two nodes gets here only with that option.
                         .setAcceptNoFailover(true)
                         .build();
         return connection.call(c -> c.cluster().create(request)).getWorkflow();
     }
 
-    /// Switches a new cluster to lossless mode. If an earlier run was interrupted while doing so, waits for its workflow.
+    /// Stores the directives of a new lossless cluster. Nodes of an earlier release are switched only now.
+    /// If an earlier run was interrupted while doing so, waits for its workflow.
     private void makeLossless(Connection connection) {
         var watcher = new WorkflowWatcher(session.terminal(), connection);
         for (Workflow running :

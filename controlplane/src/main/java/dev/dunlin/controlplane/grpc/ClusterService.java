@@ -51,7 +51,7 @@ public final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplB
                                             addresses,
                                             request.getReplicasPerShard(),
                                             request.getAcceptNoFailover(),
-                                            Durability.ASYNC));
+                                            new Durability(request.getLossless(), 1)));
                 });
     }
 
