@@ -57,10 +57,12 @@ class BackupConfigurationTest {
     }
 
     @Test
-    void givenDeletedUsersAndAChangedSetting_whenRestored_thenOnlyAnApprovedPlanThatNamesThemBringsThemBack()
-            throws IOException {
+    void
+            givenDeletedUsersAndAChangedSetting_whenRestored_thenOnlyAnApprovedPlanThatNamesThemBringsThemBack()
+                    throws IOException {
         Path password = Files.writeString(temp.resolve("password"), "secret");
-        cluster.clusterctl(0, "user", "set", "app", "~* +get", "--new-password-file", password, "--yes");
+        cluster.clusterctl(
+                0, "user", "set", "app", "~* +get", "--new-password-file", password, "--yes");
         cluster.clusterctl(0, "config", "set", "hz=20", "--yes");
         cluster.each("ACL", "SETUSER", "leaked", "on", ">x");
         cluster.each("ACL", "SETUSER", "reports", "on", ">x");
@@ -71,7 +73,8 @@ class BackupConfigurationTest {
         cluster.each("ACL", "DELUSER", "leaked", "reports");
         cluster.each("ACL", "SETUSER", "newer", "on", ">x");
 
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
         assertThat(cluster.clusterctl(0, "restore", place, "--flush", "--yes"))
                 .contains("not restored without --with-config");
         cluster.clusterctl(4, "restore", place, "--with-config", "--yes");
@@ -86,10 +89,20 @@ class BackupConfigurationTest {
         Cli.Result result =
                 cluster.cli()
                         .runInteractive(
-                                "y\n", "restore", place.toString(), "--with-config", "--except", "leaked", "-o", "json", "--seed", cluster.address());
+                                "y\n",
+                                "restore",
+                                place.toString(),
+                                "--with-config",
+                                "--except",
+                                "leaked",
+                                "-o",
+                                "json",
+                                "--seed",
+                                cluster.address());
 
         assertThat(result.status()).as(result.err()).isZero();
-        assertThat(new ObjectMapper().readTree(result.out()).at("/configuration").toString()).contains("user app");
+        assertThat(new ObjectMapper().readTree(result.out()).at("/configuration").toString())
+                .contains("user app");
         assertThat(users()).contains("app", "reports", "newer").doesNotContain("leaked");
         assertThat(cluster.at(2, "ACL", "GETUSER", "app")).isEqualTo(rules);
         assertThat(cluster.each("CONFIG", "GET", "hz")).containsOnly("hz\n20");
@@ -97,7 +110,8 @@ class BackupConfigurationTest {
     }
 
     @Test
-    void givenLibrariesThatWereStoredAfterTheBackup_whenRestoredWithFlush_thenTheyAreKept() throws IOException {
+    void givenLibrariesThatWereStoredAfterTheBackup_whenRestoredWithFlush_thenTheyAreKept()
+            throws IOException {
         storeLibrary("price", 1);
         backUp();
         storeLibrary("price", 2);
@@ -113,25 +127,44 @@ class BackupConfigurationTest {
     }
 
     @Test
-    void givenUsersWithMinimalRights_whenTheyBackUpAndRestore_thenBothWorkAndWarn() throws IOException {
+    void givenUsersWithMinimalRights_whenTheyBackUpAndRestore_thenBothWorkAndWarn()
+            throws IOException {
         cluster.clusterctl(0, "config", "set", "slowlog-max-len=99", "--yes");
         Path password = Files.writeString(temp.resolve("password"), "x");
-        cluster.each((Object[]) "ACL SETUSER saver on >x +ping +info +cluster|nodes +cluster|info +replconf +psync".split(" ", -1));
+        cluster.each(
+                (Object[])
+                        "ACL SETUSER saver on >x +ping +info +cluster|nodes +cluster|info +replconf +psync"
+                                .split(" ", -1));
         cluster.each("ACL", "SETUSER", "loader", "on", ">x", "~*", "+@all", "-@admin");
 
-        assertThat(cluster.clusterctl(0, "backup", place, "--user", "saver", "--password-file", password))
+        assertThat(
+                        cluster.clusterctl(
+                                0, "backup", place, "--user", "saver", "--password-file", password))
                 .contains("warning: the backup lacks the settings and users", "+storedconfig|get");
         assertThat(cluster.clusterctl(0, "backup", place, "--list")).contains(" complete");
-        assertThat(cluster.clusterctl(4, "restore", place, "--only-config")).contains("has no settings and users");
-        assertThat(cluster.clusterctl(0, "restore", place, "--flush", "--yes", "--user", "loader", "--password-file", password))
+        assertThat(cluster.clusterctl(4, "restore", place, "--only-config"))
+                .contains("has no settings and users");
+        assertThat(
+                        cluster.clusterctl(
+                                0,
+                                "restore",
+                                place,
+                                "--flush",
+                                "--yes",
+                                "--user",
+                                "loader",
+                                "--password-file",
+                                password))
                 .contains("clusterctl config sync", "this backup has no settings and users");
     }
 
     @Test
-    void givenADamagedOrMissingConfiguration_whenRestored_thenOnlyTheDataCanBe() throws IOException {
+    void givenADamagedOrMissingConfiguration_whenRestored_thenOnlyTheDataCanBe()
+            throws IOException {
         backUp();
         Path file = backUp().resolve("configuration");
-        Files.writeString(file, Files.readString(file).replace("end\n", "user intruder 1 on nopass\nend\n"));
+        Files.writeString(
+                file, Files.readString(file).replace("end\n", "user intruder 1 on nopass\nend\n"));
 
         cluster.clusterctl(5, "backup", place, "--verify");
         assertThat(cluster.clusterctl(5, "restore", place, "--only-config", "--yes"))
@@ -143,13 +176,16 @@ class BackupConfigurationTest {
 
     private static int call(String answer, String words) {
         return cluster.cli()
-                .runInteractive(answer, ("call --seed " + cluster.address() + " " + words).split(" ", -1))
+                .runInteractive(
+                        answer, ("call --seed " + cluster.address() + " " + words).split(" ", -1))
                 .status();
     }
 
     @Test
-    void givenATerminal_whenACommandIsCalled_thenOnlyADestructiveOneNeedsAnAnswer() throws IOException {
-        for (String words : List.of("flushall", "CONFIG SET hz 5", "SCRIPT FLUSH", "EVAL return 0", "NOSUCH")) {
+    void givenATerminal_whenACommandIsCalled_thenOnlyADestructiveOneNeedsAnAnswer()
+            throws IOException {
+        for (String words :
+                List.of("flushall", "CONFIG SET hz 5", "SCRIPT FLUSH", "EVAL return 0", "NOSUCH")) {
             assertThat(call("n\n", words)).as(words).isEqualTo(10);
         }
         for (String words : List.of("DBSIZE", "config get hz", "EVAL_RO return 0")) {
