@@ -51,7 +51,7 @@ spec:
       image: {{ include "dunlin.image" $root }}
       imagePullPolicy: {{ $root.Values.image.pullPolicy }}
       command:
-        {{- include "dunlin.java" (dict "heapMiB" $heapMiB "options" (list "-XX:+UseSerialGC" "-Xms64m" "-Xmn32m" "-Duser.home=/tmp")) | nindent 8 }}
+        {{- include "dunlin.java" (dict "heapMiB" $heapMiB "options" (list "-XX:+UseSerialGC" "-Xms64m" "-Xmn32m")) | nindent 8 }}
       args:
         - dev.dunlin.cli.ClusterCtl
         - {{ .command }}
