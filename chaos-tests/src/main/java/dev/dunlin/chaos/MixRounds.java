@@ -89,7 +89,7 @@ final class MixRounds {
                 long seed = firstSeed + round;
                 report.progress(round, rounds, mix.roundLength().multipliedBy(servers.size()));
                 if (round % perCluster == 0) {
-                    clusters.close();
+                    clusters.removeAll();
                     setup = setups.draw(seed);
                     reportSetup(setup);
                 }
@@ -122,7 +122,7 @@ final class MixRounds {
                             clusters);
             report.add(result);
             if (result.decides() && result.verdict() != Verdict.PASS) {
-                clusters.close();
+                clusters.removeAll();
                 shrink(result, faults, setup.describe(mode), command);
                 return false;
             }

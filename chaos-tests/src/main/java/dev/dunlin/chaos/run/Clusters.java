@@ -100,6 +100,11 @@ public final class Clusters implements AutoCloseable {
 
     @Override
     public void close() {
+        removeAll();
+    }
+
+    /// Removes the clusters that wait for a run. The next run forms a new one.
+    public void removeAll() {
         leases.values().forEach(Lease::close);
         leases.clear();
     }
