@@ -4,6 +4,7 @@ package dev.dunlin.node.server;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.node.persistence.FileHealth;
+import dev.dunlin.node.resp.RespError;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +16,10 @@ import org.slf4j.LoggerFactory;
 /// Thread: owned by the node's loop.
 final class FileRepair {
     private static final Logger LOG = LoggerFactory.getLogger(FileRepair.class);
+
+    /// The answer to reads, which would find no key. Clients know the prefix, and retry.
+    static final RespError NO_DATA =
+            RespError.of("LOADING The files of this node are damaged, and it waits for a full sync");
 
     private final FileHealth files;
     private final Consumer<String> refuse;

@@ -372,6 +372,9 @@ final class NodeGuards implements Guards, PrimaryLease {
         if (state.isLoading() && routing.lacks(client, command, Flag.LOADING)) {
             return RespError.LOADING;
         }
+        if (state.awaitsRepair() && command.showsData()) {
+            return FileRepair.NO_DATA;
+        }
         return refusalWhileBusy(ctx, command);
     }
 

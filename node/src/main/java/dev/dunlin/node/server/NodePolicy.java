@@ -97,6 +97,11 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
     }
 
     @Override
+    public boolean awaitsRepair() {
+        return parts.loadProgress.files().damage() != null;
+    }
+
+    @Override
     public boolean isDataCurrent() {
         return !isReplica() || parts.replication.linkState() == LinkState.CONNECTED;
     }

@@ -28,6 +28,9 @@ interface NodeState {
     /// {@return whether the data is not stale: false on a replica that has lost its primary}
     boolean isDataCurrent();
 
+    /// {@return whether the node has started without data because its files are damaged, and has had no full sync yet}
+    boolean awaitsRepair();
+
     /// {@return whether a data set is being loaded}
     boolean isLoading();
 

@@ -214,6 +214,7 @@ class DamagedFilesTest {
         var stopped = new CompletableFuture<Boolean>();
         try (Node alone = start(home, () -> stopped.complete(true), directives.get(0))) {
             assertThat(info(alone, "file_awaiting_repair")).isEqualTo("1");
+            assertThat(TestNodes.ask(alone, "DBSIZE")).startsWith("-LOADING The files");
             assertThat(TestNodes.ask(alone, "SAVE")).startsWith("-");
             assertThat(stopped.get(60, TimeUnit.SECONDS)).isTrue();
         }

@@ -241,6 +241,13 @@ class LosslessDamageTest {
             if (wasRepaired) {
                 assertThat(info(node, "file_awaiting_repair")).isZero();
             }
+            if (info(node, "file_awaiting_repair") == 1) {
+                try (var c = cluster.connect(node)) {
+                    c.call("READONLY");
+                    assertThat(c.call("GET", LosslessCluster.TAG + 0)).startsWith("-");
+                    assertThat(c.call("DBSIZE")).startsWith("-");
+                }
+            }
             if (member) {
                 assertThat(cluster.ask(node, "DBSIZE")).isEqualTo(":" + acknowledged.size());
             }
