@@ -110,7 +110,7 @@ class ClusterBusTest {
                     new FailoverAuthRequest(request.withMessageFlags(MessageFlags.FORCE_ACK)));
 
             Await.until("voted", TIMEOUT_MS, () -> peer.first(FailoverAuthAck.class) != null);
-            assertThat(Files.readString(voter.config().nodesConf())).contains("lastVoteEpoch 42\n");
+            assertThat(Files.readString(voter.config().nodesConf())).contains("lastVoteEpoch 42 ");
         }
     }
 
@@ -135,11 +135,12 @@ class ClusterBusTest {
     }
 
     @Test
-    void givenBrokenNodesConf_whenStarted_thenItIsRefusedAndNothingIsLeftBehind() throws Exception {
+    void givenBrokenNodesConfAndNoCopy_whenStarted_thenItIsRefusedAndNothingIsLeftBehind() throws Exception {
         BusNode node = start();
         node.close();
         String good = Files.readString(node.config().nodesConf());
         Files.writeString(node.config().nodesConf(), "nonsense\n", UTF_8);
+        Files.delete(Path.of(node.config().nodesConf() + ".synced"));
 
         assertThatThrownBy(node::restart)
                 .isInstanceOf(NodesConfException.class)
