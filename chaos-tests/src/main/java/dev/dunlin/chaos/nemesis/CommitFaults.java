@@ -115,7 +115,7 @@ final class CommitFaults {
                     Deadline.sleep(2 * shard.lagMs);
                     shard.takeAway(shard.allBut(held), removal);
                     if (shard.active.remove(unawareness)) {
-                        unawareness.heal().getAsBoolean();
+                        var _ = unawareness.heal().getAsBoolean();
                     }
                     Takeover.await(context, held);
                 });
@@ -170,9 +170,11 @@ final class CommitFaults {
                     if (durable) {
                         Fault cut = DiskFaults.powerCut(cluster, running(stalled));
                         cut.inject().run();
-                        cut.heal().getAsBoolean();
+                        var _ = cut.heal().getAsBoolean();
                     }
-                    stalls.forEach(stall -> stall.heal().getAsBoolean());
+                    for (Fault stall : stalls) {
+                        var _ = stall.heal().getAsBoolean();
+                    }
                     Takeover.await(context, held);
                 });
     }
