@@ -84,7 +84,8 @@ final class CallCommand implements Callable<Integer> {
             request.setRole(primaries ? NodeRole.NODE_ROLE_PRIMARY : NodeRole.NODE_ROLE_REPLICA);
         }
         try (Connection connection = session.connect(common)) {
-            if (!dryRun && !yes && session.terminal().interactive()) {
+            // With --stdin the input has ended, so no answer could be read.
+            if (!dryRun && !yes && !stdin && session.terminal().interactive()) {
                 approve(connection, request.build());
             }
             List<NodeReply> nodes =
