@@ -164,7 +164,7 @@ class CommitTrackerTest {
     void givenASlowDisk_whenItStopsMakingProgress_thenItIsStuckAfterANodeTimeout() {
         await(1);
         for (int i = 0; i < 3; i++) {
-            tracker.observeDisk(DiskWatch.State.WORKING, 100 + i, 110, i * 4 * LAG_MS);
+            tracker.observeDisk(DiskWatch.State.WORKING, 100 + i, 110, i * 4L * LAG_MS);
         }
         tracker.observeDisk(DiskWatch.State.WORKING, 102, 110, 12 * LAG_MS - 1);
         assertThat(tracker.stall()).isEqualTo(Stall.NONE);
