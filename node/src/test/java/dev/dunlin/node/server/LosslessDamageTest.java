@@ -95,7 +95,7 @@ class LosslessDamageTest {
 
         void run() throws Exception {
             int victim = SHARD.get(random.nextInt(2));
-            Moment moment = Moment.values()[random.nextInt(4) % 3];
+            Moment moment = List.of(Moment.values()).get(random.nextInt(4) % 3);
             story.append(' ').append(moment);
             write();
             if (random.nextInt(3) == 0) {
@@ -191,7 +191,7 @@ class LosslessDamageTest {
                                             .limit(file.toString().endsWith(".incr.aof") ? 4 : 1))
                             .toList();
             Path file = files.get(random.nextInt(files.size()));
-            FileDamage kind = FileDamage.values()[random.nextInt(FileDamage.values().length)];
+            FileDamage kind = List.of(FileDamage.values()).get(random.nextInt(FileDamage.values().length));
             story.append(' ').append(kind).append(' ').append(home.relativize(file));
             story.append(" at ")
                     .append(kind.applyTo(file, random))

@@ -165,7 +165,8 @@ class AofPowerLossTest {
         long last = 0;
         for (AofFile file : toLoad) {
             byte[] content = disk.read(files.path(file), Integer.MAX_VALUE);
-            if (file.sum() instanceof FileSum sum && !mayBeDamaged) {
+            FileSum sum = file.sum();
+            if (sum != null && !mayBeDamaged) {
                 assertThat(FileSum.of(Arrays.copyOf(content, (int) sum.bytes())))
                         .as("%s, sum of %s", what, file)
                         .isEqualTo(sum);
