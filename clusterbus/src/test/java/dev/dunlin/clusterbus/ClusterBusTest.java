@@ -135,7 +135,8 @@ class ClusterBusTest {
     }
 
     @Test
-    void givenBrokenNodesConfAndNoCopy_whenStarted_thenItIsRefusedAndNothingIsLeftBehind() throws Exception {
+    void givenBrokenNodesConfAndNoCopy_whenStarted_thenItIsRefusedAndNothingIsLeftBehind()
+            throws Exception {
         BusNode node = start();
         node.close();
         String good = Files.readString(node.config().nodesConf());

@@ -19,7 +19,8 @@ final class FileRepair {
 
     /// The answer to reads, which would find no key. Clients know the prefix, and retry.
     static final RespError NO_DATA =
-            RespError.of("LOADING The files of this node are damaged, and it waits for a full sync");
+            RespError.of(
+                    "LOADING The files of this node are damaged, and it waits for a full sync");
 
     private final FileHealth files;
     private final Consumer<String> refuse;

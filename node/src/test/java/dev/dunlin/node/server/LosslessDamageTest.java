@@ -191,7 +191,8 @@ class LosslessDamageTest {
                                             .limit(file.toString().endsWith(".incr.aof") ? 4 : 1))
                             .toList();
             Path file = files.get(random.nextInt(files.size()));
-            FileDamage kind = List.of(FileDamage.values()).get(random.nextInt(FileDamage.values().length));
+            FileDamage kind =
+                    List.of(FileDamage.values()).get(random.nextInt(FileDamage.values().length));
             story.append(' ').append(kind).append(' ').append(home.relativize(file));
             story.append(" at ")
                     .append(kind.applyTo(file, random))
