@@ -71,6 +71,7 @@ class LosslessDamageTest {
                 try {
                     round.run();
                 } catch (Exception | AssertionError e) {
+                    System.out.println(round.story + " FAILED: " + e);
                     throw new AssertionError(round.story.toString(), e);
                 }
                 System.out.println(round.story);
@@ -236,7 +237,7 @@ class LosslessDamageTest {
         }
 
         /// The damaged node runs without the intact one. If it is still a member, it may lead, so it must have everything.
-        private void verifyAlone(int node, boolean wasRepaired) {
+        private void verifyAlone(int node, boolean wasRepaired) throws Exception {
             boolean member = cluster.status(node, "in_sync").equals("1");
             story.append(member ? " member" : " no member");
             if (wasRepaired) {
@@ -250,9 +251,10 @@ class LosslessDamageTest {
                 }
             }
             if (member) {
-                assertThat(cluster.ask(node, "DBSIZE")).isEqualTo(":" + acknowledged.size());
+                assertThat(cluster.ask(node, "INFO", "keyspace"))
+                        .contains("keys=" + acknowledged.size() + ",");
             }
-            if (member && cluster.ask(node, "ROLE").contains("master")) {
+            if (member && isMember(node) && cluster.ask(node, "ROLE").contains("master")) {
                 verify(List.of(node));
             }
         }
