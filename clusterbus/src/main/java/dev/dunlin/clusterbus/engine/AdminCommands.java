@@ -107,7 +107,7 @@ final class AdminCommands {
         myself.shardId(ShardId.random(core.random));
         myself.touch();
         core.outbox.host(new Effect.PromoteSelf(core.newStamp()));
-        core.outbox.host(new Effect.EmptyDatabase());
+        emptyDatabase();
         core.outbox.saveAndSync();
         core.topologyChanged();
         heartbeats.announceToAll();
@@ -144,7 +144,7 @@ final class AdminCommands {
         if (wasReplica) {
             // Only a primary can record in its files that the keys are gone.
             core.outbox.host(new Effect.PromoteSelf(core.newStamp()));
-            core.outbox.host(new Effect.EmptyDatabase());
+            emptyDatabase();
         } else {
             core.outbox.host(new Effect.BeginHistory(core.newStamp()));
         }
@@ -152,6 +152,11 @@ final class AdminCommands {
         core.topologyChanged();
         core.info("cluster reset hard=" + command.hard() + " id=" + myself.id());
         return CommandResult.OK;
+    }
+
+    private void emptyDatabase() {
+        core.keysAreBeingDeleted = true;
+        core.outbox.host(new Effect.EmptyDatabase());
     }
 
     CommandResult failover(ClusterCommand.Failover command) {

@@ -40,6 +40,9 @@ final class Core {
     /// Whether it has found a replica with newer data, and has declared itself failed.
     boolean steppingDown;
 
+    /// Whether the host was told to delete all keys. It is promoted first, so it may still report them once.
+    boolean keysAreBeingDeleted;
+
     /// The highest epoch under which an asynchronous node has claimed slots of our lossless record. It yields only to a higher one.
     long refusedClaimEpoch;
 

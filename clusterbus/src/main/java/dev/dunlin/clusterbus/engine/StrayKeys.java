@@ -63,6 +63,7 @@ final class StrayKeys {
 
     /// The host has reported a new [Core#status].
     void statusChanged() {
+        core.keysAreBeingDeleted &= core.myself().isPrimary();
         if (core.status.link() == HostStatus.Link.UP) {
             unsynced = false;
             if (core.status.sinceMs() > lostAtMs + core.config.nodeTimeoutMs()) {
@@ -77,7 +78,9 @@ final class StrayKeys {
     /// Our data set has keys in `slots`.
     void found(SlotSet slots) {
         Node myself = core.myself();
-        if (!myself.isPrimary()) {
+        boolean beingDeleted = core.keysAreBeingDeleted;
+        core.keysAreBeingDeleted = false;
+        if (!myself.isPrimary() || beingDeleted) {
             return;
         }
         boolean newCluster = core.table.primariesWithSlots() == (myself.leadsSlots() ? 1 : 0);

@@ -229,6 +229,16 @@ class SlotOwnershipTest {
     }
 
     @Test
+    void givenAReplicaThatIsReset_whenItReportsKeysBeforeTheyAreDeleted_thenItTakesNoSlot() {
+        var replica = EngineHarness.replica();
+        replica.command(new ClusterCommand.Reset(false, false));
+
+        replica.step(new Event.KeysFound(SlotSet.of(7, 8), replica.nowMs));
+
+        assertThat(replica.engine.view().me().slots().isEmpty()).isTrue();
+    }
+
+    @Test
     void givenAReplicaWithKeysOfOtherSlots_whenPromoted_thenImportedOnesStayAndOldCopiesGo() {
         var replica = EngineHarness.replica();
         var three = replica.peer(3);
