@@ -14,14 +14,14 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /// How every change runs: show the plan, ask for confirmation, start it, follow it.
-final class ChangeFlow {
+public final class ChangeFlow {
     private final Session session;
     private final Connection connection;
     private final OutputFormat format;
     private final ChangeOptions options;
     private Consumer<Workflow> restarter = _ -> {};
 
-    ChangeFlow(Session session, Connection connection, OutputFormat format, ChangeOptions options) {
+    public ChangeFlow(Session session, Connection connection, OutputFormat format, ChangeOptions options) {
         this.session = session;
         this.connection = connection;
         this.format = format;
@@ -29,13 +29,13 @@ final class ChangeFlow {
     }
 
     /// {@return this flow, which calls `restart` whenever its workflow asks for the restart of a node}
-    ChangeFlow restartingWith(Consumer<Workflow> restart) {
+    public ChangeFlow restartingWith(Consumer<Workflow> restart) {
         restarter = restart;
         return this;
     }
 
     /// Whether the plan was carried out.
-    enum Outcome {
+    public enum Outcome {
         /// It succeeded.
         DONE,
         /// It was started, and continues without this command.
@@ -48,12 +48,12 @@ final class ChangeFlow {
     ///
     /// Throws [CliException] when the answer is no, there is no terminal to ask at, or the workflow
     /// does not succeed.
-    Outcome run(Plan plan, String commandWithYes) {
+    public Outcome run(Plan plan, String commandWithYes) {
         return run(plan, commandWithYes, () -> {});
     }
 
     /// Does the same, and runs `approved` just before the workflow starts.
-    Outcome run(Plan plan, String commandWithYes, Runnable approved) {
+    public Outcome run(Plan plan, String commandWithYes, Runnable approved) {
         boolean nothing = plan.getStepsCount() == 0;
         if (options.dryRun || nothing) {
             session.print(
@@ -83,7 +83,7 @@ final class ChangeFlow {
     }
 
     /// Follows a workflow to its end. Throws [CliException] unless it succeeds.
-    Outcome follow(Workflow started) {
+    public Outcome follow(Workflow started) {
         Workflow ended =
                 new WorkflowWatcher(session.terminal(), connection)
                         .watch(started, options.timeoutSeconds, restarter);

@@ -6,14 +6,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Options of every command that talks to a control plane.
-final class CommonOptions extends LocalOptions {
+public final class CommonOptions extends LocalOptions {
     @Option(
             names = "--server",
             paramLabel = "HOST:PORT",
             description =
                     "Control plane to talk to. Default: $DUNLIN_SERVER, else that of the local cluster,"
                             + " else 127.0.0.1:7000.")
-    @Nullable String server;
+    public @Nullable String server;
 
     @Option(
             names = "--seed",
@@ -21,9 +21,9 @@ final class CommonOptions extends LocalOptions {
             description =
                     "Work without a control plane: run one inside this command, over the cluster that"
                             + " this node belongs to.")
-    @Nullable String seed;
+    public @Nullable String seed;
 
-    @Mixin CredentialOptions credentials = new CredentialOptions();
-    @Mixin PasswordOptions password = new PasswordOptions();
-    @Mixin NodeTlsOptions nodeTls = new NodeTlsOptions();
+    @Mixin public CredentialOptions credentials = new CredentialOptions();
+    @Mixin public PasswordOptions password = new PasswordOptions();
+    @Mixin public NodeTlsOptions nodeTls = new NodeTlsOptions();
 }

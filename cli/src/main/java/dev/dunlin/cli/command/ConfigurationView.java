@@ -17,12 +17,12 @@ import java.util.Locale;
 import java.util.Map;
 
 /// The stored configuration and its history, for people and for programs.
-final class ConfigurationView {
+public final class ConfigurationView {
     private static final int NODES_NAMED_MAX = 2;
 
     private ConfigurationView() {}
 
-    static String render(Configuration configuration) {
+    public static String render(Configuration configuration) {
         var table = new Table("KIND", "NAME", "STORED", "NODES", "VALUE NOW");
         for (ConfigurationItem item : configuration.getItemsList()) {
             // Nodes print the rules of a user in their own way, and a library has no short form.
@@ -77,7 +77,7 @@ final class ConfigurationView {
         return item.getKind().name().replace("ITEM_KIND_", "").toLowerCase(Locale.ROOT);
     }
 
-    static Map<String, Object> document(Configuration configuration) {
+    public static Map<String, Object> document(Configuration configuration) {
         var document =
                 Document.list(
                         "Configuration",
@@ -114,7 +114,7 @@ final class ConfigurationView {
         return row;
     }
 
-    static String render(List<ConfigurationVersion> versions) {
+    public static String render(List<ConfigurationVersion> versions) {
         var table = new Table("VERSION", "TIME", "BY", "CHANGES");
         for (ConfigurationVersion version : versions) {
             Workflow workflow = version.getWorkflow();
@@ -130,7 +130,7 @@ final class ConfigurationView {
         return table.isEmpty() ? "no changes\n" : table.render();
     }
 
-    static Map<String, Object> document(List<ConfigurationVersion> versions) {
+    public static Map<String, Object> document(List<ConfigurationVersion> versions) {
         return Document.list(
                 "ConfigurationVersionList",
                 versions.stream()

@@ -17,52 +17,52 @@ import picocli.CommandLine.Option;
 
 /// Token and certificates for a control plane. No option takes the token itself, because everybody
 /// on the machine can read command lines.
-final class CredentialOptions {
+public final class CredentialOptions {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
             description =
                     "File with the token for the control plane. Default: $DUNLIN_TOKEN_FILE, else the token in $DUNLIN_TOKEN.")
-    @Nullable Path tokenFile;
+    public @Nullable Path tokenFile;
 
     @Option(
             names = "--tls",
             description = "Use TLS and trust the system's certificate authorities (CAs).")
-    boolean tls;
+    public boolean tls;
 
     @Option(
             names = "--tls-ca",
             paramLabel = "FILE",
             description = "Use TLS and trust these CAs. Default: $DUNLIN_TLS_CA.")
-    @Nullable Path ca;
+    public @Nullable Path ca;
 
     @Option(
             names = "--tls-cert",
             paramLabel = "FILE",
             description = "Client certificate for the control plane. Default: $DUNLIN_TLS_CERT.")
-    @Nullable Path certificate;
+    public @Nullable Path certificate;
 
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
             description = "Its private key. Default: $DUNLIN_TLS_KEY.")
-    @Nullable Path key;
+    public @Nullable Path key;
 
     @Option(
             names = "--tls-server-name",
             paramLabel = "NAME",
             description =
                     "Name in the control plane's certificate. Default: $DUNLIN_TLS_SERVER_NAME, else the host of --server.")
-    @Nullable String serverName;
+    public @Nullable String serverName;
 
     /// {@return whether one of the options was given}
-    boolean isGiven() {
+    public boolean isGiven() {
         return tls
                 || Stream.of(tokenFile, ca, certificate, key, serverName)
                         .anyMatch(Objects::nonNull);
     }
 
-    ClientCredentials credentials(Environment environment) {
+    public ClientCredentials credentials(Environment environment) {
         var files =
                 new TlsFiles(
                         environment.file(certificate, "DUNLIN_TLS_CERT"),

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 
 /// The cluster of `backup`, `restore` and `import`. They talk to its nodes themselves, so they work
 /// when no control plane is left.
-final class DataOptions extends LocalOptions {
+public final class DataOptions extends LocalOptions {
     @Option(
             names = "--seed",
             paramLabel = "HOST:PORT",
@@ -45,13 +45,13 @@ final class DataOptions extends LocalOptions {
     /// It is kept, so that a password is asked for only once.
     private @Nullable Access access;
 
-    Servers servers(Session session, DataRun run) throws IOException {
+    public Servers servers(Session session, DataRun run) throws IOException {
         Access nodes = access(session, run);
         return servers(nodes.seeds(), nodes.login(), run);
     }
 
     /// {@return a control plane in this process, for the same cluster}
-    Connection controlPlane(Session session, DataRun run) {
+    public Connection controlPlane(Session session, DataRun run) {
         Access nodes = access(session, run);
         return Connection.inProcess(
                 nodes.seeds(),
@@ -95,12 +95,12 @@ final class DataOptions extends LocalOptions {
                                 "", "", secrets.exist() ? secrets.passwordFile() : null, null));
     }
 
-    Servers servers(List<String> seeds, NodeLogin login, DataRun run) throws IOException {
+    public Servers servers(List<String> seeds, NodeLogin login, DataRun run) throws IOException {
         return run.open().add(new Servers(seeds, login, Duration.ofSeconds(waitSeconds)));
     }
 
     /// {@return the folder for temporary files}
-    static Path scratch(Environment environment) {
+    public static Path scratch(Environment environment) {
         return Objects.requireNonNullElse(
                 environment.file(null, "TMPDIR"),
                 Path.of(System.getProperty("java.io.tmpdir", "/tmp")));

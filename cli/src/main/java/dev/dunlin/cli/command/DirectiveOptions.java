@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import picocli.CommandLine.Option;
 
 /// The directives that `up` gives to every node of a local cluster.
-final class DirectiveOptions {
+public final class DirectiveOptions {
     /// clusterctl sets these itself.
     private static final Set<String> OWN =
             Set.of(
@@ -45,7 +45,7 @@ final class DirectiveOptions {
     /// {@return the state with the changed directives}
     ///
     /// @param anyRunning whether a node runs. It would not get a change, so that is refused
-    ClusterState applyTo(ClusterState state, boolean anyRunning) {
+    public ClusterState applyTo(ClusterState state, boolean anyRunning) {
         var directives = new TreeMap<>(state.directives());
         unset.forEach(name -> directives.remove(name.toLowerCase(Locale.ROOT)));
         set.forEach((name, value) -> directives.put(checked(name.toLowerCase(Locale.ROOT)), value));

@@ -12,17 +12,17 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /// The durability of a cluster as text for people.
-final class DurabilityView {
+public final class DurabilityView {
     private DurabilityView() {}
 
-    static String render(ClusterStatus status) {
+    public static String render(ClusterStatus status) {
         return status.hasDurability()
                 ? render(status.getDurability(), status.getNodesList())
                 : "DURABILITY  async: a failover can lose acknowledged writes\n";
     }
 
     /// Nodes that are not in `nodes` are shown by their ids.
-    static String render(ClusterDurability durability, List<Node> nodes) {
+    public static String render(ClusterDurability durability, List<Node> nodes) {
         var table = new Table("SHARD", "MODE", "STRENGTH", "MIN", "IN SYNC", "KEEPERS", "COMMIT");
         var notes = new StringBuilder();
         for (InSyncSet shard : durability.getShardsList()) {

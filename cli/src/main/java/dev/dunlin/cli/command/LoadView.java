@@ -19,13 +19,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The load of shards, slots and keys, for people and for programs.
-final class LoadView {
+public final class LoadView {
     private static final int BAR_WIDTH = 10;
     private static final int KEY_CHARS_MAX = 60;
 
     private LoadView() {}
 
-    static String render(ClusterLoad load) {
+    public static String render(ClusterLoad load) {
         double commands =
                 load.getShardsList().stream()
                         .mapToDouble(shard -> shard.getUsage().getCommands())
@@ -100,7 +100,7 @@ final class LoadView {
         return text.length() <= KEY_CHARS_MAX ? text : text.substring(0, KEY_CHARS_MAX - 3) + "...";
     }
 
-    static Map<String, Object> document(ClusterLoad load) {
+    public static Map<String, Object> document(ClusterLoad load) {
         var document = Document.of("ClusterLoad");
         document.put("spec", map("windowMs", load.getWindowMs()));
         document.put(
@@ -170,7 +170,7 @@ final class LoadView {
         return row;
     }
 
-    static String render(BigKeys result) {
+    public static String render(BigKeys result) {
         var table = new Table("MEMORY", "TYPE", "SLOT", "SHARD", "DB", "KEY");
         result.getKeysList()
                 .forEach(key ->
@@ -188,7 +188,7 @@ final class LoadView {
                 + ".\n";
     }
 
-    static Map<String, Object> document(BigKeys result) {
+    public static Map<String, Object> document(BigKeys result) {
         var document =
                 Document.list(
                         "BigKeyList",

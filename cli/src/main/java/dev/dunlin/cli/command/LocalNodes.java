@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Starts and stops nodes of the local cluster for the commands that add and remove nodes.
-record LocalNodes(Session session, CommonOptions common) {
+public record LocalNodes(Session session, CommonOptions common) {
     private static final String HOST = "127.0.0.1:";
 
     ClusterDirectory directory() {
@@ -86,7 +86,7 @@ record LocalNodes(Session session, CommonOptions common) {
     }
 
     /// {@return the processes that host only one of these nodes each}
-    List<ManagedProcess> processesOf(List<String> addresses) {
+    public List<ManagedProcess> processesOf(List<String> addresses) {
         if (addresses.isEmpty()) {
             return List.of();
         }
@@ -100,7 +100,7 @@ record LocalNodes(Session session, CommonOptions common) {
     }
 
     /// {@return the plan with a warning for each process that is stopped after it}
-    Plan announce(Plan plan, List<ManagedProcess> leaving) {
+    public Plan announce(Plan plan, List<ManagedProcess> leaving) {
         return plan.toBuilder()
                 .addAllWarnings(
                         leaving.stream()
@@ -117,7 +117,7 @@ record LocalNodes(Session session, CommonOptions common) {
     }
 
     /// Stops the processes of nodes that have left, and deletes their files.
-    void stop(List<ManagedProcess> left) {
+    public void stop(List<ManagedProcess> left) {
         var cluster =
                 new LocalCluster(directory(), new NodeLauncher(Path.of("unused")), session::note);
         for (ManagedProcess process : left) {
@@ -130,7 +130,7 @@ record LocalNodes(Session session, CommonOptions common) {
     }
 
     /// Carries out a plan in which nodes join and leave. It starts local nodes if `given` is empty and some are `needed`.
-    void change(
+    public void change(
             NodeOptions node,
             List<String> given,
             int needed,

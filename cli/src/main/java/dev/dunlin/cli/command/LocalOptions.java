@@ -7,19 +7,19 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Options of every command.
-class LocalOptions {
+public class LocalOptions {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             description =
                     "Directory of the local cluster. Default: $DUNLIN_DIR, else that of this project,"
                             + " which is .dunlin/cluster below its root.")
-    @Nullable Path directory;
+    public @Nullable Path directory;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             defaultValue = "table",
             description = "table, json or yaml. Default: ${DEFAULT-VALUE}.")
-    OutputFormat output = OutputFormat.TABLE;
+    public OutputFormat output = OutputFormat.TABLE;
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Options of every change that moves slots.
-final class MigrationOptions extends ChangeOptions {
+public final class MigrationOptions extends ChangeOptions {
     @Option(
             names = "--slots-per-second",
             paramLabel = "N",
@@ -30,7 +30,7 @@ final class MigrationOptions extends ChangeOptions {
     @Nullable Integer replicaLagMib;
 
     @Override
-    BackoffLimits backoff() {
+    public BackoffLimits backoff() {
         var limits = BackoffLimits.newBuilder();
         Optional.ofNullable(latencyRiseMs).ifPresent(limits::setLatencyRiseMs);
         Optional.ofNullable(replicaLagMib)
@@ -39,7 +39,7 @@ final class MigrationOptions extends ChangeOptions {
     }
 
     @Override
-    int slotsPerSecondMax() {
+    public int slotsPerSecondMax() {
         return slotsPerSecond;
     }
 }

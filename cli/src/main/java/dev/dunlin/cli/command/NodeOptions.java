@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Which program runs a node.
-final class NodeOptions {
+public final class NodeOptions {
     @Option(
             names = "--node-binary",
             paramLabel = "FILE",
@@ -20,7 +20,7 @@ final class NodeOptions {
                             + " else dunlin-node beside clusterctl.")
     @Nullable Path binary;
 
-    NodeLauncher launcher(Environment environment) {
+    public NodeLauncher launcher(Environment environment) {
         Path file = environment.home().resolve("dunlin-node");
         if (binary != null) {
             file = environment.workingDirectory().resolve(binary);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Restarts one node at a time: a process of the local cluster, or any node with the operator's command.
 ///
 /// @param command null for the local cluster
-record NodeRestarts(Session session, LocalNodes local, NodeOptions node, @Nullable String command) {
+public record NodeRestarts(Session session, LocalNodes local, NodeOptions node, @Nullable String command) {
     /// A node may have to save and load its data.
     private static final Duration TIMEOUT = Duration.ofMinutes(30);
 
@@ -30,7 +30,7 @@ record NodeRestarts(Session session, LocalNodes local, NodeOptions node, @Nullab
     private static final String WITH_EXEC = "clusterctl restart --exec COMMAND (see --help)";
 
     /// Throws [CliException] unless these members can be restarted.
-    void requirePossible(List<Node> members) {
+    public void requirePossible(List<Node> members) {
         if (command == null) {
             ClusterState _ = local.require("restart", WITH_EXEC);
             NodeLauncher _ = node.launcher(session.environment());
@@ -49,7 +49,7 @@ record NodeRestarts(Session session, LocalNodes local, NodeOptions node, @Nullab
                                 WITH_EXEC));
     }
 
-    void restart(String address) {
+    public void restart(String address) {
         if (command != null) {
             run(command, address);
             return;

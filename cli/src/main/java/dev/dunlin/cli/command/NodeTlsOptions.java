@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Certificates for the nodes, for commands with `--seed`.
-final class NodeTlsOptions {
+public final class NodeTlsOptions {
     @Option(
             names = "--node-tls-ca",
             paramLabel = "FILE",
@@ -30,12 +30,12 @@ final class NodeTlsOptions {
     @Nullable Path key;
 
     /// {@return whether one of the options was given}
-    boolean isGiven() {
+    public boolean isGiven() {
         return ca != null || certificate != null || key != null;
     }
 
     /// {@return the files, which are usable now; null for plain connections}
-    @Nullable TlsFiles files(Environment environment) {
+    public @Nullable TlsFiles files(Environment environment) {
         var files =
                 new TlsFiles(
                         environment.file(certificate, "DUNLIN_NODE_TLS_CERT"),

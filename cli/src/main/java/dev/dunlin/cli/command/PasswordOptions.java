@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 /// Where the nodes' password comes from. No option takes the password itself, because everybody on
 /// the machine can read command lines.
-final class PasswordOptions {
+public final class PasswordOptions {
     @Option(
             names = "--password-file",
             paramLabel = "FILE",
@@ -34,18 +34,18 @@ final class PasswordOptions {
     @Nullable String user;
 
     /// {@return whether one of the options was given}
-    boolean isGiven() {
+    public boolean isGiven() {
         return file != null || ask || user != null;
     }
 
     /// {@return whether the password is meant for Dunlin; REDISCLI_AUTH may be set for another
     /// server}
-    boolean isOwn(Environment environment) {
+    public boolean isOwn(Environment environment) {
         return file != null || ask || !environment.variable("DUNLIN_PASSWORD").isEmpty();
     }
 
     /// {@return the login, whose password is the first of the file if there is one}
-    NodeLogin login(Session session, @Nullable TlsFiles tls) {
+    public NodeLogin login(Session session, @Nullable TlsFiles tls) {
         var environment = session.environment();
         Path path = file == null ? null : environment.workingDirectory().resolve(file);
         return new NodeLogin(
@@ -56,7 +56,7 @@ final class PasswordOptions {
     }
 
     /// {@return the password of this login, for a cluster that is to get it}
-    static String newPassword(Session session, NodeLogin login) {
+    public static String newPassword(Session session, NodeLogin login) {
         Path path = login.passwordFile();
         try {
             return path == null

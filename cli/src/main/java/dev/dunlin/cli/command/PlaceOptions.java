@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Where backups are kept.
-final class PlaceOptions {
+public final class PlaceOptions {
     @Parameters(
             paramLabel = "PLACE",
             description =
@@ -34,12 +34,12 @@ final class PlaceOptions {
                     "Where the bucket is in the URL: path, or virtual for the host name. Default: virtual for Amazon S3, else path.")
     @Nullable String addressing;
 
-    Store store(Environment environment, DataRun run) throws IOException {
+    public Store store(Environment environment, DataRun run) throws IOException {
         return store(environment, run, null, null);
     }
 
     /// {@return a store that asks for this server-side encryption when it writes}
-    Store store(
+    public Store store(
             Environment environment, DataRun run, @Nullable String sse, @Nullable String kmsKeyId)
             throws IOException {
         var options = new S3Options(endpoint, addressing, sse, kmsKeyId);

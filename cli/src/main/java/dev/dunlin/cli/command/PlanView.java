@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /// A plan as text for people.
-final class PlanView {
+public final class PlanView {
     private static final int RANGES_MAX = 6;
 
     private PlanView() {}
@@ -22,7 +22,7 @@ final class PlanView {
     }
 
     /// @param slotsPerSecondMax the limit that the plan is to run with; 0 for none
-    static String render(Plan plan, int slotsPerSecondMax) {
+    public static String render(Plan plan, int slotsPerSecondMax) {
         var text = new StringBuilder();
         text.append("PLAN ")
                 .append(Words.kind(plan.getKind()))
@@ -65,7 +65,7 @@ final class PlanView {
         return text.append(warnings(plan)).toString();
     }
 
-    static String warnings(Plan plan) {
+    public static String warnings(Plan plan) {
         return plan.getWarningsList().stream()
                 .map(warning -> "Warning: " + Words.printable(warning) + "\n")
                 .collect(Collectors.joining());

@@ -12,13 +12,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The replies of many nodes to one command, for people and for programs.
-final class ReplyView {
+public final class ReplyView {
     private static final String INDENT = "  ";
 
     private ReplyView() {}
 
     /// {@return a line for each node. A reply of several lines is indented below it}
-    static String text(List<NodeReply> nodes) {
+    public static String text(List<NodeReply> nodes) {
         var text = new StringBuilder();
         for (NodeReply node : nodes) {
             List<String> lines = node.hasReply() ? lines(node.getReply()) : List.of();
@@ -55,7 +55,7 @@ final class ReplyView {
         return lines.isEmpty() ? List.of("(empty array)") : lines;
     }
 
-    static Map<String, Object> document(List<NodeReply> nodes) {
+    public static Map<String, Object> document(List<NodeReply> nodes) {
         var items = new ArrayList<Map<String, Object>>();
         for (NodeReply node : nodes) {
             var item = new LinkedHashMap<String, Object>();

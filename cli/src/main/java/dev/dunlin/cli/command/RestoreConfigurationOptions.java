@@ -15,14 +15,14 @@ import java.util.List;
 import picocli.CommandLine.Option;
 
 /// Whether and how `restore` brings back settings and users. That is a change of the stored configuration like any other, with a plan.
-final class RestoreConfigurationOptions {
+public final class RestoreConfigurationOptions {
     @Option(
             names = "--with-config",
             description = "Restore settings and users too, before the data. Shows a plan and asks.")
     boolean with;
 
     @Option(names = "--only-config", description = "Restore settings and users, and no data.")
-    boolean only;
+    public boolean only;
 
     @Option(
             names = "--except",
@@ -30,11 +30,11 @@ final class RestoreConfigurationOptions {
             description = "Leave this setting, user or stored library as it is. May be repeated.")
     List<String> except = new ArrayList<>();
 
-    boolean isWanted() {
+    public boolean isWanted() {
         return with || only;
     }
 
-    void requireValid(TargetOptions target) {
+    public void requireValid(TargetOptions target) {
         if (only && (with || target.flush || target.merge)) {
             throw CliException.usage(
                     "--only-config writes no data, so it excludes --with-config, --flush and --merge",
@@ -46,7 +46,7 @@ final class RestoreConfigurationOptions {
         }
     }
 
-    static byte[] content(StoredBackup backup) throws IOException {
+    public static byte[] content(StoredBackup backup) throws IOException {
         return backup.configuration()
                 .orElseThrow(() ->
                         new CliException(
@@ -57,7 +57,7 @@ final class RestoreConfigurationOptions {
     }
 
     /// Shows the plan on stderr, because stdout is for the result of the restore, and carries it out as the options say. {@return it}
-    Plan run(
+    public Plan run(
             Session session,
             Connection connection,
             byte[] content,

@@ -23,7 +23,7 @@ public record Session(Terminal terminal, Environment environment) {
     private static final int PORT_MAX = 65_535;
     private static final String SERVER_DEFAULT = "127.0.0.1:7000";
 
-    Connection connect(CommonOptions options) {
+    public Connection connect(CommonOptions options) {
         if (options.seed != null) {
             String seed = requireAddress("--seed", options.seed);
             if (options.credentials.isGiven()) {
@@ -66,7 +66,7 @@ public record Session(Terminal terminal, Environment environment) {
     }
 
     /// {@return whether [#connect] goes to the local cluster, if there is one}
-    boolean isLocal(CommonOptions options) {
+    public boolean isLocal(CommonOptions options) {
         return options.seed == null
                 && options.server == null
                 && environment.variable("DUNLIN_SERVER").isEmpty();
@@ -95,7 +95,7 @@ public record Session(Terminal terminal, Environment environment) {
                                 : option.equals("--seed") ? "7001" : "7000"));
     }
 
-    Path directory(LocalOptions options) {
+    public Path directory(LocalOptions options) {
         return options.directory != null
                 ? environment.workingDirectory().resolve(options.directory).normalize()
                 : environment.clusterDirectory();
@@ -103,7 +103,7 @@ public record Session(Terminal terminal, Environment environment) {
 
     /// Throws [CliException] when the cluster was found only by looking upwards, and another copy
     /// of Dunlin made it. An explicit directory is always accepted.
-    void requireOurs(LocalOptions options, ClusterState state) {
+    public void requireOurs(LocalOptions options, ClusterState state) {
         Path home = state.home();
         Path found = directory(options);
         boolean named = options.directory != null || !environment.variable("DUNLIN_DIR").isEmpty();
@@ -121,13 +121,13 @@ public record Session(Terminal terminal, Environment environment) {
     }
 
     /// Prints a line that is only for people.
-    void note(String line) {
+    public void note(String line) {
         terminal.err().println(line);
         terminal.err().flush();
     }
 
     /// Prints one of a series of results. A document in JSON takes one line.
-    void printNext(OutputFormat format, String table, Map<String, Object> document) {
+    public void printNext(OutputFormat format, String table, Map<String, Object> document) {
         terminal.out()
                 .print(
                         switch (format) {
@@ -139,13 +139,13 @@ public record Session(Terminal terminal, Environment environment) {
     }
 
     /// Same, but on a terminal the table replaces the one before it.
-    void printScreen(OutputFormat format, String table, Map<String, Object> document) {
+    public void printScreen(OutputFormat format, String table, Map<String, Object> document) {
         printNext(
                 format, (terminal.outIsTerminal() ? HOME_AND_CLEAR : "") + table + "\n", document);
     }
 
     /// Prints a result: the table, or the document in the wanted format.
-    void print(OutputFormat format, String table, Map<String, Object> document) {
+    public void print(OutputFormat format, String table, Map<String, Object> document) {
         if (format == OutputFormat.TABLE) {
             terminal.out().print(table);
         } else {

@@ -4,7 +4,7 @@ package dev.dunlin.cli.command;
 import picocli.CommandLine.Option;
 
 /// How long a former primary keeps redirecting its clients before it is stopped.
-final class SettleOptions {
+public final class SettleOptions {
     @Option(
             names = "--settle",
             paramLabel = "SECONDS",
@@ -14,7 +14,7 @@ final class SettleOptions {
     double seconds = 10;
 
     /// The API takes 0 for its default, so the shortest time is one millisecond.
-    int millis() {
+    public int millis() {
         return seconds == 0 ? 1 : (int) Math.ceil(seconds * 1000);
     }
 }

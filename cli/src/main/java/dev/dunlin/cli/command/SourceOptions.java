@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The running server of an import. It never gets the target's password.
-final class SourceOptions {
+public final class SourceOptions {
     @Option(
             names = "--from",
             paramLabel = "HOST:PORT",
             description = "A running server, or any node of a running cluster.")
-    @Nullable String address;
+    public @Nullable String address;
 
     @Option(
             names = "--follow",
@@ -26,7 +26,7 @@ final class SourceOptions {
             names = "--until-quiet",
             paramLabel = "SECONDS",
             description = "Follow, and stop after this many seconds without a write.")
-    @Nullable Integer quietSeconds;
+    public @Nullable Integer quietSeconds;
 
     @Option(
             names = "--from-password-file",
@@ -52,11 +52,11 @@ final class SourceOptions {
     @Option(names = "--from-tls-key", paramLabel = "FILE", description = "Its private key.")
     @Nullable Path key;
 
-    boolean follows() {
+    public boolean follows() {
         return follow || quietSeconds != null;
     }
 
-    NodeLogin login(Environment environment) {
+    public NodeLogin login(Environment environment) {
         if (ca == null && (certificate != null || key != null)) {
             throw CliException.usage(
                     "TLS needs the CA that signed the source's certificate",

@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// The state of a cluster on one screen.
-final class StatusView {
+public final class StatusView {
     private static final int RANGES_MAX = 3;
     private static final int SLOTS = 16_384;
 
     private StatusView() {}
 
-    static String render(Terminal terminal, ClusterStatus status) {
+    public static String render(Terminal terminal, ClusterStatus status) {
         var text = new StringBuilder();
         var health = Health.of(status);
         long primaries =
@@ -130,7 +130,7 @@ final class StatusView {
 
     /// {@return the first part of the name that the node announces, which is the name of its pod or
     /// machine, or else its address}
-    static String name(Node node) {
+    public static String name(Node node) {
         String hostname = node.getHostname();
         int dot = hostname.indexOf('.');
         return hostname.isEmpty()
@@ -155,7 +155,7 @@ final class StatusView {
         return node.hasReplicationLagBytes() ? Words.bytes(node.getReplicationLagBytes()) : "?";
     }
 
-    static String finding(Terminal terminal, Finding finding) {
+    public static String finding(Terminal terminal, Finding finding) {
         String severity =
                 switch (finding.getSeverity()) {
                     case SEVERITY_ERROR -> terminal.style(Terminal.Style.BAD, "ERROR");

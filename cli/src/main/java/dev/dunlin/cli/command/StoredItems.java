@@ -19,7 +19,7 @@ import java.util.List;
 /// What `config`, `user` and `function` have in common: each reads and changes one kind of item of the stored configuration.
 ///
 /// @param command the name of that command
-record StoredItems(
+public record StoredItems(
         Session session,
         Connection connection,
         OutputFormat format,
@@ -27,7 +27,7 @@ record StoredItems(
         String command,
         ItemKind kind) {
     /// Throws [CliException] unless a verb has between `min` and `max` arguments.
-    static void requireArguments(
+    public static void requireArguments(
             String command, Object verb, List<String> arguments, int min, int max) {
         if (arguments.size() < min || arguments.size() > max) {
             throw CliException.usage(
@@ -41,7 +41,7 @@ record StoredItems(
         }
     }
 
-    Configuration read(List<String> patterns) {
+    public Configuration read(List<String> patterns) {
         return connection.call(c ->
                 c.configuration()
                         .get(
@@ -51,7 +51,7 @@ record StoredItems(
                                         .build()));
     }
 
-    void get(List<String> patterns) {
+    public void get(List<String> patterns) {
         Configuration configuration = read(patterns);
         if (configuration.getItemsCount() == 0 && !patterns.isEmpty()) {
             throw new CliException(
@@ -67,7 +67,7 @@ record StoredItems(
                 ConfigurationView.document(configuration));
     }
 
-    void history() {
+    public void history() {
         var versions =
                 connection
                         .call(c ->
@@ -82,7 +82,7 @@ record StoredItems(
     }
 
     /// @param arguments a version, or nothing
-    void rollBack(List<String> arguments) {
+    public void rollBack(List<String> arguments) {
         var rollBack = RollBack.newBuilder().setKind(kind);
         for (String version : arguments) {
             if (!version.matches("\\d{1,18}")) {
@@ -94,13 +94,13 @@ record StoredItems(
         var _ = change(ChangeConfigurationRequest.newBuilder().setRollBack(rollBack));
     }
 
-    ChangeFlow.Outcome remove(List<String> names) {
+    public ChangeFlow.Outcome remove(List<String> names) {
         return change(
                 ChangeConfigurationRequest.newBuilder()
                         .setRemove(RemoveItems.newBuilder().setKind(kind).addAllNames(names)));
     }
 
-    ChangeFlow.Outcome change(ChangeConfigurationRequest.Builder request) {
+    public ChangeFlow.Outcome change(ChangeConfigurationRequest.Builder request) {
         Plan plan =
                 connection
                         .call(c ->

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// What `restore` and `import` do to their target.
-final class TargetOptions {
+public final class TargetOptions {
     @Option(names = "--dry-run", description = "Read and check all data, and change nothing.")
-    boolean dryRun;
+    public boolean dryRun;
 
     @Option(
             names = "--flush",
@@ -51,9 +51,9 @@ final class TargetOptions {
     boolean skipMemoryCheck;
 
     /// What an error leaves behind while no data has been written.
-    String stateBefore = "nothing was changed";
+    public String stateBefore = "nothing was changed";
 
-    Load load(Session session, DataOptions cluster, DataRun run) throws IOException {
+    public Load load(Session session, DataOptions cluster, DataRun run) throws IOException {
         if (flush && merge) {
             throw CliException.usage("--flush and --merge are mutually exclusive", "leave one out");
         }

@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
             "  clusterctl workflow limit wf-000003 --slots-per-second 20",
             "                                         slows it down now; 0 lifts the limit"
         })
-final class WorkflowCommand implements Callable<Integer> {
+public final class WorkflowCommand implements Callable<Integer> {
     private final Session session;
 
     /// What to do.
@@ -237,7 +237,7 @@ final class WorkflowCommand implements Callable<Integer> {
     }
 
     /// {@return a workflow on one line}
-    static String line(Workflow workflow) {
+    public static String line(Workflow workflow) {
         var progress = workflow.getProgress();
         var line =
                 new StringBuilder()

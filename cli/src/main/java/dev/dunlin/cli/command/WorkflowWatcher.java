@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /// Follows a workflow to its end, through restarts of the control plane.
-final class WorkflowWatcher {
+public final class WorkflowWatcher {
     /// How long a control plane may be unreachable before the watcher gives up.
     private static final long AWAY_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -29,7 +29,7 @@ final class WorkflowWatcher {
     private final Terminal terminal;
     private final Connection connection;
 
-    WorkflowWatcher(Terminal terminal, Connection connection) {
+    public WorkflowWatcher(Terminal terminal, Connection connection) {
         this.terminal = terminal;
         this.connection = connection;
     }
@@ -37,7 +37,7 @@ final class WorkflowWatcher {
     /// {@return the workflow as it ended}
     ///
     /// Throws [CliException] when `timeoutSeconds` (0 for none) pass first.
-    Workflow watch(Workflow started, int timeoutSeconds) {
+    public Workflow watch(Workflow started, int timeoutSeconds) {
         return watch(started, timeoutSeconds, _ -> {});
     }
 
@@ -111,7 +111,7 @@ final class WorkflowWatcher {
                 : stub.withDeadlineAfter(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 
-    static boolean ended(Workflow workflow) {
+    public static boolean ended(Workflow workflow) {
         return switch (workflow.getState()) {
             case WORKFLOW_STATE_SUCCEEDED, WORKFLOW_STATE_FAILED, WORKFLOW_STATE_CANCELLED -> true;
             case WORKFLOW_STATE_RUNNING,
@@ -159,7 +159,7 @@ final class WorkflowWatcher {
     }
 
     /// Throws [CliException] unless the workflow succeeded.
-    static void requireSuccess(Workflow workflow) {
+    public static void requireSuccess(Workflow workflow) {
         if (workflow.getState() == WorkflowState.WORKFLOW_STATE_CANCELLED) {
             throw new CliException(
                     ExitCode.CANCELLED,

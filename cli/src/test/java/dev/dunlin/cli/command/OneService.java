@@ -11,10 +11,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /// A control plane that has only the services that a test gives it.
-final class OneService implements AutoCloseable {
+public final class OneService implements AutoCloseable {
     private final Server server;
 
-    OneService(BindableService... services) throws IOException {
+    public OneService(BindableService... services) throws IOException {
         var builder =
                 NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -28,7 +28,7 @@ final class OneService implements AutoCloseable {
         return "127.0.0.1:" + server.getPort();
     }
 
-    Connection connect() {
+    public Connection connect() {
         return Connection.toServer(address(), ClientCredentials.NONE);
     }
 

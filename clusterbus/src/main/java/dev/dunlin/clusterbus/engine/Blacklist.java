@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /// Nodes that were forgotten and that gossip must not bring back for a while. A handshake still
 /// brings them back.
-final class Blacklist {
+public final class Blacklist {
     /// As many as a cluster can have nodes. When the list is full, a new entry replaces the one
     /// that expires first.
     static final int ENTRIES_MAX = 4096;
@@ -30,12 +30,12 @@ final class Blacklist {
         expiryMs.put(node, untilMs);
     }
 
-    boolean contains(NodeId node, long nowMs) {
+    public boolean contains(NodeId node, long nowMs) {
         Long until = expiryMs.get(node);
         return until != null && until > nowMs;
     }
 
-    void clear() {
+    public void clear() {
         expiryMs.clear();
     }
 

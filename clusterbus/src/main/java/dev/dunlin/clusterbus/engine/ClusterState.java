@@ -18,7 +18,7 @@ import dev.dunlin.clusterbus.model.Slot;
 ///
 /// The write lease is separate: it stops a primary long before the state does, and does not show in
 /// `CLUSTER INFO`.
-final class ClusterState {
+public final class ClusterState {
     private static final long REJOIN_DELAY_MS_MIN = 500;
     private static final long REJOIN_DELAY_MS_MAX = 5000;
 
@@ -26,21 +26,21 @@ final class ClusterState {
     private ClusterHealth health = ClusterHealth.STARTING;
     private long minorityAtMs = Long.MIN_VALUE / 2;
 
-    ClusterState(Core core) {
+    public ClusterState(Core core) {
         this.core = core;
     }
 
-    boolean ok() {
+    public boolean ok() {
         return health.ok();
     }
 
-    ClusterHealth health() {
+    public ClusterHealth health() {
         return health;
     }
 
     /// Recomputes the state if something changed, and in every full step while it is `fail` or clients
     /// wait for the lease.
-    void evaluateIfNeeded(boolean leaseAwaited) {
+    public void evaluateIfNeeded(boolean leaseAwaited) {
         if (core.stateStale
                 || (core.isFullStep() && (!health.ok() || leaseAwaited || core.othersRecover))) {
             core.stateStale = false;

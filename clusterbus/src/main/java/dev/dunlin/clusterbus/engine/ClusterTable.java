@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What this node knows: nodes, slot bindings, open slots and epochs. It has no rules of the
 /// cluster; it only keeps both ends of each relation consistent.
-final class ClusterTable {
+public final class ClusterTable {
     private final HashMap<NodeId, Node> byId = new HashMap<>();
 
     /// The same nodes, ascending by id. All loops go over this list, so that their order is always
@@ -35,15 +35,15 @@ final class ClusterTable {
     /// Slots whose owner differs from the one in `ownersView`.
     private final BitSet rebound = new BitSet(Slot.COUNT);
 
-    final TreeMap<Integer, Node> migrating = new TreeMap<>();
-    final TreeMap<Integer, Node> importing = new TreeMap<>();
+    public final TreeMap<Integer, Node> migrating = new TreeMap<>();
+    public final TreeMap<Integer, Node> importing = new TreeMap<>();
 
     private Node myself;
     private long currentEpoch;
     private long lastVoteEpoch;
     private long revision;
 
-    ClusterTable(Node myself) {
+    public ClusterTable(Node myself) {
         this.myself = myself;
         add(myself);
     }
@@ -53,65 +53,65 @@ final class ClusterTable {
     }
 
     /// {@return a number that changes with the members, and with their roles, health, slots, shards and primaries}
-    long revision() {
+    public long revision() {
         return revision;
     }
 
-    long currentEpoch() {
+    public long currentEpoch() {
         return currentEpoch;
     }
 
     /// Invariant: currentEpoch never goes back.
-    void raiseCurrentEpoch(long epoch) {
+    public void raiseCurrentEpoch(long epoch) {
         currentEpoch = Math.max(currentEpoch, epoch);
     }
 
-    long lastVoteEpoch() {
+    public long lastVoteEpoch() {
         return lastVoteEpoch;
     }
 
     /// Invariant: lastVoteEpoch only rises, so no epoch gets a second vote.
-    void recordVote(long epoch) {
+    public void recordVote(long epoch) {
         Invariant.check(epoch > lastVoteEpoch, "a vote is for a later epoch than the last", epoch);
         lastVoteEpoch = epoch;
     }
 
     /// For loading only.
-    void restoreEpochs(long current, long lastVote) {
+    public void restoreEpochs(long current, long lastVote) {
         currentEpoch = current;
         lastVoteEpoch = lastVote;
     }
 
     /// CLUSTER RESET HARD: a new node in all but its address.
-    void resetEpochs(NodeId newId) {
+    public void resetEpochs(NodeId newId) {
         currentEpoch = 0;
         lastVoteEpoch = 0;
         myself.configEpoch = 0;
         rename(myself, newId);
     }
 
-    List<Node> nodes() {
+    public List<Node> nodes() {
         return Collections.unmodifiableList(ordered);
     }
 
-    int size() {
+    public int size() {
         return ordered.size();
     }
 
-    @Nullable Node find(@Nullable NodeId id) {
+    public @Nullable Node find(@Nullable NodeId id) {
         return id == null ? null : byId.get(id);
     }
 
     /// {@return the node with the id written in `text`, or null}
-    @Nullable Node find(String text) {
+    public @Nullable Node find(String text) {
         return find(NodeId.parse(text));
     }
 
-    boolean contains(Node node) {
+    public boolean contains(Node node) {
         return byId.get(node.id()) == node;
     }
 
-    void add(Node node) {
+    public void add(Node node) {
         Invariant.check(byId.put(node.id(), node) == null, "a node is added once", node);
         int index = Collections.binarySearch(ordered, node);
         ordered.add(-index - 1, node);
@@ -121,7 +121,7 @@ final class ClusterTable {
 
     /// Changes the id of a node: to its real one after a handshake, or to a new one by CLUSTER
     /// RESET HARD.
-    void rename(Node node, NodeId newId) {
+    public void rename(Node node, NodeId newId) {
         Node primary = node.primary;
         if (primary != null) {
             primary.replicas.remove(node);
@@ -137,7 +137,7 @@ final class ClusterTable {
     }
 
     /// Removes a node and all its relations. The caller closes its links.
-    void remove(Node node) {
+    public void remove(Node node) {
         Invariant.check(!node.isMyself(), "a node never removes itself", node);
         unbindAll(node);
         migrating.values().removeIf(target -> target == node);
@@ -159,7 +159,7 @@ final class ClusterTable {
     }
 
     /// Moves a replica to another primary's list, or to none. [Roles] sets the role flags.
-    void setPrimary(Node replica, @Nullable Node primary) {
+    public void setPrimary(Node replica, @Nullable Node primary) {
         if (replica.primary == primary) {
             return;
         }
@@ -178,11 +178,11 @@ final class ClusterTable {
         replica.touch();
     }
 
-    @Nullable Node owner(int slot) {
+    public @Nullable Node owner(int slot) {
         return owners[slot];
     }
 
-    void bind(int slot, Node owner) {
+    public void bind(int slot, Node owner) {
         Node old = owners[slot];
         if (old != null) {
             old.removeSlot(slot);
@@ -197,7 +197,7 @@ final class ClusterTable {
         rebound.set(slot);
     }
 
-    void unbind(int slot) {
+    public void unbind(int slot) {
         Node old = owners[slot];
         if (old == null) {
             return;
@@ -208,7 +208,7 @@ final class ClusterTable {
         rebound.set(slot);
     }
 
-    void unbindAll(Node node) {
+    public void unbindAll(Node node) {
         node.slots().forEach(this::unbind);
     }
 
@@ -223,16 +223,16 @@ final class ClusterTable {
 
     /// {@return whether `slot` may be claimed by anyone: not bound, or not claimed by its owner any
     /// more}
-    boolean isUnclaimed(int slot) {
+    public boolean isUnclaimed(int slot) {
         return owners[slot] == null || notClaimed.get(slot);
     }
 
-    void setClaimed(int slot, boolean claimed) {
+    public void setClaimed(int slot, boolean claimed) {
         notClaimed.set(slot, !claimed);
     }
 
     /// Notes that those of `slots` which are bound to `owner` are claimed by it.
-    void confirmClaims(Node owner, SlotSet slots) {
+    public void confirmClaims(Node owner, SlotSet slots) {
         for (int slot = notClaimed.nextSetBit(0);
                 slot >= 0;
                 slot = notClaimed.nextSetBit(slot + 1)) {
@@ -243,7 +243,7 @@ final class ClusterTable {
     }
 
     /// {@return the slots of `node` that it still claims}
-    SlotSet claimedSlots(Node node) {
+    public SlotSet claimedSlots(Node node) {
         if (notClaimed.isEmpty()) {
             return node.slots();
         }
@@ -256,11 +256,11 @@ final class ClusterTable {
         return builder.build();
     }
 
-    boolean hasUnclaimed() {
+    public boolean hasUnclaimed() {
         return !notClaimed.isEmpty();
     }
 
-    SlotOwners ownersView() {
+    public SlotOwners ownersView() {
         if (!rebound.isEmpty()) {
             ownersView = ownersView.with(rebound, this::ownerId);
             rebound.clear();
@@ -274,7 +274,7 @@ final class ClusterTable {
     }
 
     /// {@return how many primaries have slots, including failed ones}
-    int primariesWithSlots() {
+    public int primariesWithSlots() {
         int count = 0;
         for (Node node : ordered) {
             if (node.leadsSlots()) {
@@ -285,7 +285,7 @@ final class ClusterTable {
     }
 
     /// {@return the largest epoch anyone is known to have}
-    long maxEpoch() {
+    public long maxEpoch() {
         long max = currentEpoch;
         for (Node node : ordered) {
             max = Math.max(max, node.configEpoch);
@@ -295,7 +295,7 @@ final class ClusterTable {
 
     /// {@return the other nodes that may have data of this primary's slots: its replicas, former
     /// primaries, and their replicas}
-    List<Node> shardPeers() {
+    public List<Node> shardPeers() {
         var peers = new ArrayList<Node>();
         for (Node node : ordered) {
             if (node.primary == myself
@@ -309,7 +309,7 @@ final class ClusterTable {
     }
 
     /// {@return the primary that has replaced `primary` in its shard, or null}
-    @Nullable Node newPrimaryOf(Node primary) {
+    public @Nullable Node newPrimaryOf(Node primary) {
         for (Node node : nodes()) {
             if (node.leadsSlots()
                     && node.configEpoch > primary.configEpoch
@@ -322,13 +322,13 @@ final class ClusterTable {
 
     /// {@return whether all slots that we knew `primary` to have went to a new primary of its
     /// shard}
-    boolean isReplaced(Node primary) {
+    public boolean isReplaced(Node primary) {
         return primary.slotCount() == 0 && newPrimaryOf(primary) != null;
     }
 
     /// {@return whether `claimant`, which has been replaced or has restarted, is too late to take
     /// `slot` from its owner}
-    boolean isLateClaim(Node claimant, int slot) {
+    public boolean isLateClaim(Node claimant, int slot) {
         Node owner = owners[slot];
         if (owner == null || notClaimed.get(slot) || owner.isReplica()) {
             return false;
@@ -340,7 +340,7 @@ final class ClusterTable {
     }
 
     /// {@return whether both belong to one shard: by role as we know it, or by announced shard id}
-    static boolean sameShard(Node one, Node other) {
+    public static boolean sameShard(Node one, Node other) {
         return one.head() == other.head() || one.shardId().equals(other.shardId());
     }
 }

@@ -10,43 +10,43 @@ import java.util.random.RandomGenerator;
 
 /// What all rules share: the table, the outbox, the time of this step, the settings and the seeded
 /// generator.
-final class Core {
+public final class Core {
     /// With more nodes, work for all of them in every step would take too long, and so would messages to all of them (ADR 47).
     private static final int SMALL_NODES_MAX = 64;
 
-    final ClusterTable table;
-    final Outbox outbox = new Outbox();
-    final Voters voters = new Voters(this);
-    final RecordStore records;
-    final RandomGenerator random;
-    final long startedMs;
-    EngineConfig config;
-    long nowMs;
-    HostStatus status = HostStatus.primary(0);
-    InSyncStatus inSync = InSyncStatus.UNKNOWN;
+    public final ClusterTable table;
+    public final Outbox outbox = new Outbox();
+    public final Voters voters = new Voters(this);
+    public final RecordStore records;
+    public final RandomGenerator random;
+    public final long startedMs;
+    public EngineConfig config;
+    public long nowMs;
+    public HostStatus status = HostStatus.primary(0);
+    public InSyncStatus inSync = InSyncStatus.UNKNOWN;
 
     /// Whether this step is a tick.
-    boolean ticking;
+    public boolean ticking;
 
     /// Whether the cluster state has to be recomputed at the end of this step.
     boolean stateStale = true;
 
     /// Whether another primary may be in its [Recovery]. The cluster state then changes with time alone.
-    boolean othersRecover;
+    public boolean othersRecover;
 
     /// Whether this is a primary that has restarted or lost its term, and must not serve yet; see [Recovery].
-    boolean recovering;
+    public boolean recovering;
 
     /// Whether it has found a replica with newer data, and has declared itself failed.
-    boolean steppingDown;
+    public boolean steppingDown;
 
     /// Whether the host was told to delete all keys. It is promoted first, so it may still report them once.
-    boolean keysAreBeingDeleted;
+    public boolean keysAreBeingDeleted;
 
     /// The highest epoch under which an asynchronous node has claimed slots of our lossless record. It yields only to a higher one.
-    long refusedClaimEpoch;
+    public long refusedClaimEpoch;
 
-    Core(
+    public Core(
             ClusterTable table,
             List<KeptRecord> kept,
             EngineConfig config,
@@ -60,39 +60,39 @@ final class Core {
         this.startedMs = nowMs;
     }
 
-    Node myself() {
+    public Node myself() {
         return table.myself();
     }
 
-    boolean isLarge() {
+    public boolean isLarge() {
         return table.size() > SMALL_NODES_MAX;
     }
 
     /// {@return whether this step does work for all nodes that could also wait for the next tick}
-    boolean isFullStep() {
+    public boolean isFullStep() {
         return ticking || !isLarge();
     }
 
     /// Call this after a change that routing does not depend on, as when a link has opened. A large cluster shows it with a later view.
-    void detailChanged() {
+    public void detailChanged() {
         if (!isLarge()) {
             outbox.changed();
         }
     }
 
-    Member asMember() {
+    public Member asMember() {
         return new Member(myself().id(), inSync.incarnation());
     }
 
     /// Call this when slots were bound to another node, or when it changed which nodes can serve
     /// them.
-    void topologyChanged() {
+    public void topologyChanged() {
         stateStale = true;
         outbox.changed();
     }
 
     /// {@return how new our data is} Files may be those of a shard that this node has left.
-    DataPosition position() {
+    public DataPosition position() {
         boolean unusable =
                 switch (status.link()) {
                     case NO_DATA -> true;
@@ -107,29 +107,29 @@ final class Core {
     }
 
     /// {@return the stamp for a history that this primary begins now}
-    HistoryStamp newStamp() {
+    public HistoryStamp newStamp() {
         return HistoryStamp.of(myself().shardId(), myself().configEpoch);
     }
 
-    NodeId randomId() {
+    public NodeId randomId() {
         return NodeId.random(random);
     }
 
-    void info(String text) {
+    public void info(String text) {
         outbox.note(Effect.Severity.INFO, text);
     }
 
-    void warn(String text) {
+    public void warn(String text) {
         outbox.note(Effect.Severity.WARN, text);
     }
 
-    void debug(String text) {
+    public void debug(String text) {
         outbox.note(Effect.Severity.DEBUG, text);
     }
 
     /// {@return whether we have voted for a replica of `primary` that may have won without our
     /// knowing}
-    boolean mayBeReplaced(Node primary) {
+    public boolean mayBeReplaced(Node primary) {
         if (primary.votedFor == null || nowMs >= primary.voteMayWinUntilMs) {
             return false;
         }
@@ -139,7 +139,7 @@ final class Core {
 
     /// {@return the epoch above which `claimant` wins slots of `owner`} Another shard must beat an
     /// undecided election too, or it would serve them only until the winner takes them back.
-    long epochToBeat(Node owner, Node claimant) {
+    public long epochToBeat(Node owner, Node claimant) {
         boolean contested =
                 mayBeReplaced(owner)
                         && !claimant.id().equals(owner.votedFor)

@@ -9,15 +9,15 @@ import dev.dunlin.clusterbus.model.HistoryStamp;
 /// shard has left.
 ///
 /// @param epoch that of the [HistoryStamp] of the data
-record DataPosition(long epoch, long offset) {
+public record DataPosition(long epoch, long offset) {
     /// The node has no data of this shard.
     static final DataPosition NONE = new DataPosition(HistoryStamp.NONE.epoch(), 0);
 
-    boolean hasHistory() {
+    public boolean hasHistory() {
         return epoch != NONE.epoch;
     }
 
-    boolean isAheadOf(DataPosition other) {
+    public boolean isAheadOf(DataPosition other) {
         if (!hasHistory()) {
             return false;
         }

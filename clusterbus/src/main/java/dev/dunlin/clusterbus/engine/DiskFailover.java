@@ -10,7 +10,7 @@ import dev.dunlin.clusterbus.model.ShardRecord;
 ///
 /// It does so only if the shard can accept writes afterwards: a member has acknowledged the whole log and may be elected, and
 /// `min-copies` members remain. If no member takes over in time, the primary wins its term again and retries later.
-final class DiskFailover {
+public final class DiskFailover {
     /// How many node timeouts the members have to take over.
     private static final int ELECTION_TIMEOUTS = 2;
 
@@ -23,19 +23,19 @@ final class DiskFailover {
     private long untilMs;
     private long retryMs;
 
-    DiskFailover(Core core, Terms terms, WriteLease lease) {
+    public DiskFailover(Core core, Terms terms, WriteLease lease) {
         this.core = core;
         this.terms = terms;
         this.lease = lease;
     }
 
     /// {@return whether this primary has given up its term and waits for a member to take over}
-    boolean isUnderWay() {
+    public boolean isUnderWay() {
         return core.nowMs < untilMs;
     }
 
     /// Does what is due. {@return whether this primary has given up its term in this call}
-    boolean step() {
+    public boolean step() {
         if (core.myself().isReplica()) {
             untilMs = 0;
             retryMs = 0;

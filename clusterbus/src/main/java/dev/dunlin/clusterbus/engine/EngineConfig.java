@@ -109,31 +109,31 @@ public record EngineConfig(
 
     /// How long another primary may serve on an answer of ours. Older versions take half a node
     /// timeout, so that is assumed of every node that does not say otherwise.
-    long leaseMsOf(Node primary) {
+    public long leaseMsOf(Node primary) {
         return primary.shortLease ? leaseMs : Math.max(leaseMs, nodeTimeoutMs / 2);
     }
 
     /// How long an answered ping lets a primary serve if it has no replica: until the silent nodes
     /// count as failed. No node can replace it, so nothing that it acknowledges is lost.
-    long aloneMs() {
+    public long aloneMs() {
         return nodeTimeoutMs + pingIntervalMs;
     }
 
     /// How long a member of an in-sync set may hold up a commit without progress. It is shorter than a lease, because the data node
     /// measures it only ten times a second.
-    long lagMs() {
+    public long lagMs() {
         return Math.max(1, leaseMs * 3 / 4);
     }
 
     /// How long a handshake may take. Redis allows at least a second, but six nodes that start at
     /// once on a small machine can be busy for longer than that. If only one side finishes the
     /// handshake, nothing introduces the two nodes to each other again.
-    long handshakeTimeoutMs() {
+    public long handshakeTimeoutMs() {
         return Math.max(nodeTimeoutMs, HANDSHAKE_MS_MIN);
     }
 
     /// How long an election may collect votes (Redis: `auth_timeout`).
-    long electionTimeoutMs() {
+    public long electionTimeoutMs() {
         return Math.max(2 * nodeTimeoutMs, 2000);
     }
 

@@ -3,7 +3,7 @@ package dev.dunlin.clusterbus.engine;
 
 /// Changes our configEpoch without an election: by a bump, or because another primary has the same
 /// one.
-final class Epochs {
+public final class Epochs {
     private final Core core;
     private final WriteLease lease;
     private final Heartbeats heartbeats;
@@ -12,7 +12,7 @@ final class Epochs {
     /// none does.
     private long conflictSinceMs;
 
-    Epochs(Core core, WriteLease lease, Heartbeats heartbeats) {
+    public Epochs(Core core, WriteLease lease, Heartbeats heartbeats) {
         this.core = core;
         this.lease = lease;
         this.heartbeats = heartbeats;
@@ -22,7 +22,7 @@ final class Epochs {
     /// spec, "configEpoch conflicts").
     ///
     /// {@return whether we took a new one}
-    boolean bump() {
+    public boolean bump() {
         Node myself = core.myself();
         long max = core.table.maxEpoch();
         if (myself.configEpoch != 0 && myself.configEpoch == max) {
@@ -40,7 +40,7 @@ final class Epochs {
     /// from the new primary. Here only a primary that may serve takes a new epoch. If both claim
     /// the same slots, and the one with the smaller id does nothing for a node timeout because it
     /// may not serve, the other one takes a new epoch.
-    void resolveCollision(Node sender, long configEpoch, boolean sameSlots) {
+    public void resolveCollision(Node sender, long configEpoch, boolean sameSlots) {
         Node myself = core.myself();
         if (!myself.isPrimary() || !sender.isPrimary() || configEpoch != myself.configEpoch) {
             return;
@@ -66,7 +66,7 @@ final class Epochs {
 
     /// Takes a new configEpoch, so that a replica that was elected unnoticed loses. Its history
     /// must rank below ours as well.
-    void outbidReplicas() {
+    public void outbidReplicas() {
         takeAbove(core.table.maxEpoch());
         core.info(
                 "new configEpoch taken because a replica does not answer epoch="
@@ -77,7 +77,7 @@ final class Epochs {
     }
 
     /// Takes a new configEpoch that is above `epoch` too.
-    void takeAbove(long epoch) {
+    public void takeAbove(long epoch) {
         core.table.raiseCurrentEpoch(epoch);
         take();
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// find that out, it pings them as soon as it suspects the primary. Replicas of several failed
 /// primaries take turns, in the order of the primaries' ids, because an epoch has only one winner
 /// in the whole cluster.
-final class FailoverElection {
+public final class FailoverElection {
     private static final long DELAY_MS = 500;
     private static final int DELAY_JITTER_MS = 500;
     private static final long RANK_DELAY_MS = 1000;
@@ -120,7 +120,7 @@ final class FailoverElection {
 
     private final TreeSet<NodeId> votes = new TreeSet<>();
 
-    FailoverElection(
+    public FailoverElection(
             Core core,
             HeaderComposer headers,
             Heartbeats heartbeats,
@@ -139,7 +139,7 @@ final class FailoverElection {
     }
 
     /// Does what is due. Called at the end of every step of the engine.
-    void step() {
+    public void step() {
         Node primary = core.myself().primary;
         if (primary == null || core.myself().isPrimary() || core.outbox.muted()) {
             reset();
@@ -181,14 +181,14 @@ final class FailoverElection {
 
     /// A vote arrived. It counts when its voter has a vote and gave it in this attempt's epoch or
     /// later.
-    void voteReceived(Node voter, long voterEpoch) {
+    public void voteReceived(Node voter, long voterEpoch) {
         if (phase == Phase.REQUESTED && core.voters.contains(voter) && voterEpoch >= epoch) {
             votes.add(voter.id());
         }
     }
 
     /// {@return whether we are a better candidate than this sibling}
-    boolean outranks(Node candidate, BusHeader request) {
+    public boolean outranks(Node candidate, BusHeader request) {
         Node myself = core.myself();
         Node primary = myself.primary;
         return primary != null
@@ -199,7 +199,7 @@ final class FailoverElection {
     }
 
     /// Another node asks for votes.
-    void requestSeen(Node candidate, long candidateEpoch) {
+    public void requestSeen(Node candidate, long candidateEpoch) {
         Node myself = core.myself();
         if (phase == Phase.REQUESTED
                 && !manual
@@ -338,7 +338,7 @@ final class FailoverElection {
 
     /// {@return whether a sibling asks before us: the one with more data does or, with equal data,
     /// the one with the smaller id, so that two never ask at once}
-    static boolean isAhead(DataPosition theirs, NodeId id, DataPosition mine, NodeId myId) {
+    public static boolean isAhead(DataPosition theirs, NodeId id, DataPosition mine, NodeId myId) {
         return theirs.isAheadOf(mine) || (!mine.isAheadOf(theirs) && id.compareTo(myId) < 0);
     }
 

@@ -25,7 +25,7 @@ import java.util.List;
 ///
 /// Unlike Redis, we do not wait for the next ping to spread a suspicion: the nodes that may agree
 /// are notified at once.
-final class FailureDetection {
+public final class FailureDetection {
     private static final int REFUSED_CONNECTS_MIN = 2;
     private static final int RANDOM_PING_SAMPLES = 5;
     private static final long RANDOM_PING_INTERVAL_MS = 1000;
@@ -42,7 +42,7 @@ final class FailureDetection {
     /// The new suspicions, which are not sent to other nodes yet.
     private final List<Node> newlySuspected = new ArrayList<>();
 
-    FailureDetection(
+    public FailureDetection(
             Core core,
             Links links,
             Heartbeats heartbeats,
@@ -55,7 +55,7 @@ final class FailureDetection {
         this.lease = lease;
     }
 
-    void tick() {
+    public void tick() {
         heartbeats.introduceNewMembers();
         pingRandomNode();
         for (Node node : core.table.nodes()) {
@@ -76,7 +76,7 @@ final class FailureDetection {
     }
 
     /// We were frozen for `gapMs`, so the silence of that time does not count against other nodes.
-    void forgiveSilence(long gapMs) {
+    public void forgiveSilence(long gapMs) {
         for (Node node : core.table.nodes()) {
             if (node.pingSentMs != 0) {
                 node.pingSentMs = Math.min(core.nowMs, node.pingSentMs + gapMs);
@@ -88,7 +88,7 @@ final class FailureDetection {
 
     /// We have ignored all messages for a while, and perhaps the answers that we still wait for.
     /// New links begin with new pings.
-    void askAgain() {
+    public void askAgain() {
         for (Node node : core.table.nodes()) {
             if (node.outbound != null
                     && (node.pingSentMs != 0 || !node.outbound.pingsInFlight.isEmpty())) {
@@ -270,7 +270,7 @@ final class FailureDetection {
     }
 
     /// `reporter` says that `node` is suspected or failed.
-    void report(Node node, Node reporter) {
+    public void report(Node node, Node reporter) {
         if (node.failureReports.put(reporter.id(), core.nowMs) == null) {
             node.touch();
         }
@@ -278,14 +278,14 @@ final class FailureDetection {
     }
 
     /// `reporter` says that `node` is healthy.
-    void withdraw(Node node, Node reporter) {
+    public void withdraw(Node node, Node reporter) {
         if (node.failureReports.remove(reporter.id()) != null) {
             node.touch();
         }
     }
 
     /// {@return how many other voters suspect the node at present}
-    int reports(Node node) {
+    public int reports(Node node) {
         if (!node.failureReports.isEmpty()
                 && node.failureReports
                         .values()
@@ -321,7 +321,7 @@ final class FailureDetection {
 
     /// Our data loop is stuck. The other nodes would need a second node timeout to notice our silence, so we tell them. We have given up
     /// our lease already. This is done only where a failover is possible, because a failed primary stays failed for two node timeouts.
-    void declareMyselfFailed() {
+    public void declareMyselfFailed() {
         Node myself = core.myself();
         boolean replaceable =
                 myself.leadsSlots()
@@ -341,7 +341,7 @@ final class FailureDetection {
     }
 
     /// Another node says that a majority agreed.
-    void failReceived(Node node, Node sender) {
+    public void failReceived(Node node, Node sender) {
         if (node.isMyself() || node.isFailed()) {
             return;
         }
@@ -361,7 +361,7 @@ final class FailureDetection {
     }
 
     /// A PONG came on our own link: the only thing that clears a suspicion.
-    void pongReceived(Node node) {
+    public void pongReceived(Node node) {
         node.refusedConnects = 0;
         if (node.isSuspected()) {
             node.clear(NodeFlags.PFAIL);

@@ -10,7 +10,7 @@ import java.util.Objects;
 /// CLUSTER ADDSLOTS in a lossless shard that has no slots yet (ADR 53).
 ///
 /// The slots enter the record first, and [RecordSlots] claims them once it is written. So no write to them is ever asynchronous.
-final class FirstSlots {
+public final class FirstSlots {
     private final Core core;
     private final Terms terms;
     private final WriteLease lease;
@@ -22,7 +22,7 @@ final class FirstSlots {
     }
 
     /// {@return whether the command is for this rule: the shard has no slots, or it has been given exactly these}
-    boolean handles(ClusterCommand.AddSlots command) {
+    public boolean handles(ClusterCommand.AddSlots command) {
         ShardRecord record = core.records.mine();
         return record != null
                 && record.lossless()
@@ -32,7 +32,7 @@ final class FirstSlots {
     }
 
     /// The answer OK says that the record is proposed. CLUSTER NODES shows the slots when it is written. The command may be repeated.
-    CommandResult add(ClusterCommand.AddSlots command) {
+    public CommandResult add(ClusterCommand.AddSlots command) {
         SlotSet slots = slots(command);
         if (Objects.requireNonNull(core.records.mine()).slots().equals(slots)) {
             return CommandResult.OK;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What we learn from the gossip section and the extensions of a PING, PONG or MEET that a known
 /// node sends.
-final class GossipRules {
+public final class GossipRules {
     /// How far ahead of our clock a gossiped PONG time may be, in milliseconds.
     private static final long CLOCK_SKEW_MS_MAX = 500;
 
@@ -35,7 +35,7 @@ final class GossipRules {
     private final FailureDetection failures;
     private final Membership membership;
 
-    GossipRules(Core core, FailureDetection failures, Membership membership) {
+    public GossipRules(Core core, FailureDetection failures, Membership membership) {
         this.core = core;
         this.failures = failures;
         this.membership = membership;
@@ -43,7 +43,7 @@ final class GossipRules {
 
     /// {@return whether the sender says that we have failed, in which case its answer does not
     /// confirm our lease}
-    static boolean holdsFailed(Gossip gossip, Node myself) {
+    public static boolean holdsFailed(Gossip gossip, Node myself) {
         for (GossipEntry entry : gossip.entries()) {
             if (entry.node().equals(myself.id())) {
                 return entry.flags().isFailed();
@@ -52,7 +52,7 @@ final class GossipRules {
         return false;
     }
 
-    void entries(Node sender, Gossip gossip) {
+    public void entries(Node sender, Gossip gossip) {
         for (GossipEntry entry : gossip.entries()) {
             Node node = core.table.find(entry.node());
             if (node == null) {
@@ -109,7 +109,7 @@ final class GossipRules {
     /// A server that supports extensions but sends none does not know yet that we understand them.
     /// If we took that to mean that it has no names, every node would forget the names of all
     /// others whenever it restarts.
-    void extensions(Node sender, Gossip gossip, boolean couldAnnounce) {
+    public void extensions(Node sender, Gossip gossip, boolean couldAnnounce) {
         sender.history = null;
         // A Dunlin node sends no extensions until it has heard from us.
         if (!sender.isKeeperCapable || !gossip.extensions().isEmpty()) {

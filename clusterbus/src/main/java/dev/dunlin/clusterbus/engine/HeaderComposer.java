@@ -11,23 +11,23 @@ import dev.dunlin.clusterbus.wire.MessageFlags;
 /// A replica sends the slots and the configEpoch of its primary (cluster spec, "Cluster nodes
 /// header"). If it sent its own, voters would refuse it and other nodes would correct it. A replica
 /// without a known primary claims no slots.
-final class HeaderComposer {
+public final class HeaderComposer {
     private final Core core;
     private final ClusterState state;
 
     /// Set while this node is a primary that has paused writes for a manual failover.
     private boolean paused;
 
-    HeaderComposer(Core core, ClusterState state) {
+    public HeaderComposer(Core core, ClusterState state) {
         this.core = core;
         this.state = state;
     }
 
-    void paused(boolean nowPaused) {
+    public void paused(boolean nowPaused) {
         paused = nowPaused;
     }
 
-    BusHeader header() {
+    public BusHeader header() {
         Node myself = core.myself();
         Node head = myself.head();
         NodeAddress address = myself.address;

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// That would make a new cluster wait for several node timeouts. So a new member gets a long gossip section, and the nodes of a
 /// handshake announce each other to all nodes. They repeat that for a few seconds, because a node ignores the gossip of a sender that it
 /// does not know yet.
-final class Heartbeats {
+public final class Heartbeats {
     private static final int NEW_MEMBER_ENTRIES_MAX = 32;
     private static final long INTRODUCTION_INTERVAL_MS = 500;
     private static final int ENTRIES_MIN = 3;
@@ -54,14 +54,14 @@ final class Heartbeats {
 
     private long newsRevision = -1;
 
-    Heartbeats(Core core, HeaderComposer headers, Blacklist blacklist) {
+    public Heartbeats(Core core, HeaderComposer headers, Blacklist blacklist) {
         this.core = core;
         this.headers = headers;
         this.blacklist = blacklist;
     }
 
     /// Sends a PING, or a MEET if the node has yet to admit us, on our own link to it.
-    void ping(Node node) {
+    public void ping(Node node) {
         Link link = node.outbound;
         if (link == null || !link.open || core.outbox.muted()) {
             return;
@@ -80,19 +80,19 @@ final class Heartbeats {
 
     /// Sends a PING on any link, even one that the peer opened; MFSTART is answered like that. The
     /// ping does not count as unanswered.
-    void pingOn(Link link, @Nullable Node node) {
+    public void pingOn(Link link, @Nullable Node node) {
         core.outbox.send(link, new Ping(headers.header(), gossip(node, false)));
     }
 
     /// Answers a PING or MEET on the link that it came in on.
     ///
     /// @param confirms whether the answer confirms the lease of the node that sent the ping
-    void answer(Link link, Node asker, boolean confirms) {
+    public void answer(Link link, Node asker, boolean confirms) {
         core.outbox.send(link, new Pong(headers.header(), gossip(asker, !confirms)));
     }
 
     /// The same for an asker that is not a member.
-    void answerUnknown(Link link, BusHeader asker, boolean confirms) {
+    public void answerUnknown(Link link, BusHeader asker, boolean confirms) {
         Gossip gossip = gossip(null, false);
         var entries = new ArrayList<>(gossip.entries());
         if (!confirms) {
@@ -113,14 +113,14 @@ final class Heartbeats {
     }
 
     /// Sends a PONG without having been asked, to tell a node our current view. It does not answer.
-    void announce(Node node) {
+    public void announce(Node node) {
         if (node.linked()) {
             core.outbox.send(node.outbound, new Pong(headers.header(), gossip(node, false)));
         }
     }
 
     /// Same as [#announce], to every node.
-    void announceToAll() {
+    public void announceToAll() {
         for (Node node : core.table.nodes()) {
             if (!node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE)) {
                 announce(node);
@@ -129,7 +129,7 @@ final class Heartbeats {
     }
 
     /// Announces the nodes that have just finished a handshake with us.
-    void introduceNewMembers() {
+    public void introduceNewMembers() {
         if (core.nowMs - introducedMs >= INTRODUCTION_INTERVAL_MS
                 && core.table.nodes().stream().anyMatch(this::needsIntroduction)) {
             introducedMs = core.nowMs;
@@ -142,7 +142,7 @@ final class Heartbeats {
     }
 
     /// Pings every other node that has a vote, even if an earlier ping is still unanswered.
-    void pingVoters() {
+    public void pingVoters() {
         for (Node node : core.table.nodes()) {
             if (core.voters.contains(node) && !node.isMyself()) {
                 ping(node);

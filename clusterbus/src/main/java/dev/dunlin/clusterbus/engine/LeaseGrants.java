@@ -12,16 +12,16 @@ import dev.dunlin.clusterbus.wire.BusHeader;
 /// failover. The answer confirms nothing if we have voted for a replacement, if the asker has
 /// failed, or if another node owns slots that it claims. To say so, our gossip then contains the
 /// asker itself, flagged FAIL. Redis ignores such an entry about itself.
-final class LeaseGrants {
+public final class LeaseGrants {
     private final Core core;
 
-    LeaseGrants(Core core) {
+    public LeaseGrants(Core core) {
         this.core = core;
     }
 
     /// {@return whether our answer to `asker`, which sent `header`, confirms its lease; calling
     /// this makes the promise}
-    boolean grant(Node asker, BusHeader header) {
+    public boolean grant(Node asker, BusHeader header) {
         boolean confirmed =
                 !asker.isFailed()
                         && core.nowMs >= asker.voteMayWinUntilMs
@@ -35,7 +35,7 @@ final class LeaseGrants {
 
     /// {@return whether our answer confirms the lease of a node that is not a member} It may be a
     /// primary that was replaced and forgotten.
-    boolean grantsUnknown(BusHeader header) {
+    public boolean grantsUnknown(BusHeader header) {
         SlotSet slots = header.isPrimary() ? header.slots() : SlotSet.EMPTY;
         for (int slot = slots.next(0); slot >= 0; slot = slots.next(slot + 1)) {
             if (core.table.owner(slot) != null) {

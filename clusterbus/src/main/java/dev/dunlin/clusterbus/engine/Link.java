@@ -7,39 +7,39 @@ import org.jspecify.annotations.Nullable;
 
 /// One connection. Legal transitions: outbound `connecting -> open -> gone`, or `connecting ->
 /// gone`; inbound `open -> gone`.
-final class Link {
+public final class Link {
     /// Unanswered pings beyond this number are not remembered.
-    static final int PINGS_IN_FLIGHT_MAX = 16;
+    public static final int PINGS_IN_FLIGHT_MAX = 16;
 
-    final LinkId id;
+    public final LinkId id;
 
     /// The node at the other end. An inbound link is bound when its first message names a known
     /// node.
-    @Nullable Node node;
+    public @Nullable Node node;
 
-    final String peerIp;
-    final String localIp;
-    final long createdMs;
-    boolean open;
+    public final String peerIp;
+    public final String localIp;
+    public final long createdMs;
+    public boolean open;
 
     /// Whether it was opened only to find out which node is at that address; see [Lookups].
-    boolean trial;
+    public boolean trial;
 
     /// The address that the member at the other end last announced, and when; null before it has
     /// announced one.
-    @Nullable NodeAddress heardFrom;
+    public @Nullable NodeAddress heardFrom;
 
-    long heardMs;
+    public long heardMs;
 
     /// Whether we have logged that the other end uses the id of a member at another address.
-    boolean doubleReported;
+    public boolean doubleReported;
 
     /// Send times of the pings that were sent here and not answered, oldest first; 0 for one that
     /// no longer counts.
-    final ArrayDeque<Long> pingsInFlight = new ArrayDeque<>();
+    public final ArrayDeque<Long> pingsInFlight = new ArrayDeque<>();
 
     /// The answers that are still to come confirm nothing: their pings were sent too early.
-    void voidPings() {
+    public void voidPings() {
         int unanswered = pingsInFlight.size();
         pingsInFlight.clear();
         for (int i = 0; i < unanswered; i++) {
@@ -48,13 +48,13 @@ final class Link {
     }
 
     /// {@return whether a member that announces this address has sent something here lately}
-    boolean isAlive(NodeAddress address, long nowMs, long silenceMsMax) {
+    public boolean isAlive(NodeAddress address, long nowMs, long silenceMsMax) {
         return heardFrom != null
                 && heardFrom.sameEndpoint(address)
                 && nowMs - heardMs < silenceMsMax;
     }
 
-    Link(LinkId id, @Nullable Node node, String peerIp, String localIp, long nowMs) {
+    public Link(LinkId id, @Nullable Node node, String peerIp, String localIp, long nowMs) {
         this.id = id;
         this.node = node;
         this.peerIp = peerIp;

@@ -11,7 +11,7 @@ public record LinkId(boolean inbound, long serial) {
         return new LinkId(true, serial);
     }
 
-    static LinkId outbound(long serial) {
+    public static LinkId outbound(long serial) {
         return new LinkId(false, serial);
     }
 

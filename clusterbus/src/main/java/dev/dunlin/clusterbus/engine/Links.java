@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The two connections to each node: the one we opened, on which we ask and announce, and the one
 /// it opened, on which it does. Each side answers on the link it was asked on.
-final class Links {
+public final class Links {
     private static final long RECONNECT_MS = 100;
     private static final long RECONNECT_FAILED_MS_MAX = 1000;
 
@@ -16,13 +16,13 @@ final class Links {
     private final HashMap<LinkId, Link> byId = new HashMap<>();
     private long nextSerial = 1;
 
-    Links(Core core, Heartbeats heartbeats) {
+    public Links(Core core, Heartbeats heartbeats) {
         this.core = core;
         this.heartbeats = heartbeats;
     }
 
     /// {@return the link, or null when it is gone}
-    @Nullable Link find(LinkId id) {
+    public @Nullable Link find(LinkId id) {
         return byId.get(id);
     }
 
@@ -83,11 +83,11 @@ final class Links {
                 : RECONNECT_MS;
     }
 
-    void accepted(LinkId id, String peerIp, String localIp) {
+    public void accepted(LinkId id, String peerIp, String localIp) {
         byId.put(id, new Link(id, null, peerIp, localIp, core.nowMs));
     }
 
-    void connected(LinkId id) {
+    public void connected(LinkId id) {
         Link link = byId.get(id);
         if (link == null || link.node == null) {
             return;
@@ -109,7 +109,7 @@ final class Links {
         node.touch();
     }
 
-    void connectFailed(LinkId id, boolean refused) {
+    public void connectFailed(LinkId id, boolean refused) {
         Link link = byId.remove(id);
         if (link == null || link.node == null) {
             return;
@@ -127,7 +127,7 @@ final class Links {
         }
     }
 
-    void closed(LinkId id, boolean byPeer) {
+    public void closed(LinkId id, boolean byPeer) {
         Link link = byId.remove(id);
         if (link == null || link.node == null) {
             return;
@@ -142,7 +142,7 @@ final class Links {
 
     /// Binds an inbound link to the node that sends on it. A node has only one, so an older one is
     /// closed.
-    void bind(Link link, Node node) {
+    public void bind(Link link, Node node) {
         if (link.node == node) {
             return;
         }
@@ -157,7 +157,7 @@ final class Links {
     }
 
     /// Closes our own link; the next tick opens a new one.
-    void dropOutbound(Node node) {
+    public void dropOutbound(Node node) {
         if (node.outbound != null) {
             disconnect(node.outbound);
             node.lastConnectMs = 0;
@@ -175,7 +175,7 @@ final class Links {
         }
     }
 
-    void disconnect(Link link) {
+    public void disconnect(Link link) {
         byId.remove(link.id);
         detach(link);
         if (link.node != null && !link.trial) {

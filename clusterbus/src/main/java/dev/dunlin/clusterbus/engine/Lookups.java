@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Some nodes announce a name in place of an address (`cluster-announce-ip` takes anything). That
 /// name is looked up before we connect at all.
-final class Lookups {
+public final class Lookups {
     /// How many names are looked up at a time. If more nodes are lost, they take turns.
     private static final int PENDING_MAX = 16;
 
@@ -36,13 +36,13 @@ final class Lookups {
     private final Membership membership;
     private int pending;
 
-    Lookups(Core core, Links links, Membership membership) {
+    public Lookups(Core core, Links links, Membership membership) {
         this.core = core;
         this.links = links;
         this.membership = membership;
     }
 
-    void tick() {
+    public void tick() {
         for (Node node : core.table.nodes()) {
             Link trial = node.trial;
             if (trial != null && core.nowMs - trial.createdMs >= intervalMs()) {
@@ -83,7 +83,7 @@ final class Lookups {
     }
 
     /// The answer to [Effect.LookUp].
-    void found(Event.AddressesFound answer) {
+    public void found(Event.AddressesFound answer) {
         pending--;
         Node node = core.table.find(answer.node());
         if (node == null) {
@@ -166,7 +166,7 @@ final class Lookups {
     ///
     /// @param address the address it announces
     /// {@return whether it is the node we looked for}
-    boolean isFound(Link trial, Node node, BusHeader header, NodeAddress address) {
+    public boolean isFound(Link trial, Node node, BusHeader header, NodeAddress address) {
         if (node.id().equals(header.sender())) {
             membership.foundAt(node, trial, address);
             return true;

@@ -9,12 +9,12 @@ import java.util.List;
 ///
 /// Epochs and votes decide who tries to lead a shard, and where clients are sent. The shard's record decides who may commit, serve
 /// a slot, or delete data.
-final class LosslessMode {
-    final Terms terms;
-    final RecordExchange exchange;
-    final SlotTransfers transfers;
-    final ModeSwitch modeSwitch;
-    final FirstSlots firstSlots;
+public final class LosslessMode {
+    public final Terms terms;
+    public final RecordExchange exchange;
+    public final SlotTransfers transfers;
+    public final ModeSwitch modeSwitch;
+    public final FirstSlots firstSlots;
 
     private final Core core;
     private final WriteLease lease;
@@ -26,7 +26,7 @@ final class LosslessMode {
     private final InSyncViews views;
     private long slotsDueMs;
 
-    LosslessMode(Core core, HeaderComposer headers, WriteLease lease, Roles roles, Epochs epochs) {
+    public LosslessMode(Core core, HeaderComposer headers, WriteLease lease, Roles roles, Epochs epochs) {
         this.core = core;
         this.lease = lease;
         this.roles = roles;
@@ -43,12 +43,12 @@ final class LosslessMode {
         views = new InSyncViews(core, terms, set, transfers);
     }
 
-    InSyncView view() {
+    public InSyncView view() {
         return views.view();
     }
 
     /// Lets the term holder change its record. Of several changes, the most urgent is proposed first.
-    void changeRecord() {
+    public void changeRecord() {
         followRecord();
         views.refresh();
         set.step(views.view().serial());
@@ -98,7 +98,7 @@ final class LosslessMode {
         }
     }
 
-    CommandResult release(ClusterCommand.ReleaseNode command) {
+    public CommandResult release(ClusterCommand.ReleaseNode command) {
         Node node = core.table.find(command.node());
         if (node == null) {
             return CommandResult.error("Unknown node " + command.node());
@@ -108,7 +108,7 @@ final class LosslessMode {
     }
 
     /// Starts the shard from this node, whatever it may lack. If the keepers do not answer, new ones are chosen.
-    CommandResult acceptLoss() {
+    public CommandResult acceptLoss() {
         ShardRecord record = core.records.mine();
         if (record == null) {
             return CommandResult.error("This shard is not in lossless mode");

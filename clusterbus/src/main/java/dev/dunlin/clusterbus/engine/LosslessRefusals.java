@@ -7,7 +7,7 @@ import dev.dunlin.clusterbus.model.SlotSet;
 import org.jspecify.annotations.Nullable;
 
 /// Refuses the CLUSTER subcommands that would bypass a shard's record in lossless mode.
-final class LosslessRefusals {
+public final class LosslessRefusals {
     private static final CommandResult ONLY_WHOLE_SLOTS =
             CommandResult.error(
                     "In lossless mode, slots change their owner only by CLUSTER MIGRATESLOTS");
@@ -15,7 +15,7 @@ final class LosslessRefusals {
     private LosslessRefusals() {}
 
     /// {@return the error for `command`, or null when it may run}
-    static @Nullable CommandResult of(ClusterCommand command, Core core) {
+    public static @Nullable CommandResult of(ClusterCommand command, Core core) {
         boolean active = core.records.mine() != null;
         return switch (command) {
             case ClusterCommand.AddSlots _,

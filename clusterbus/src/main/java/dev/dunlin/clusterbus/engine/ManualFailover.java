@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// [EngineConfig#manualFailoverTimeoutMs], the replica first, since it started first. The deadline
 /// is checked in every step. The replica may have won at the last moment, so a primary that gives
 /// up has its lease confirmed again.
-final class ManualFailover {
+public final class ManualFailover {
     private static final long NO_OFFSET = -1;
 
     private enum Phase {
@@ -39,7 +39,7 @@ final class ManualFailover {
     /// currentEpoch when this primary paused.
     private long pausedInEpoch;
 
-    ManualFailover(Core core, Heartbeats heartbeats, HeaderComposer headers, WriteLease lease) {
+    public ManualFailover(Core core, Heartbeats heartbeats, HeaderComposer headers, WriteLease lease) {
         this.core = core;
         this.lease = lease;
         this.heartbeats = heartbeats;
@@ -52,25 +52,25 @@ final class ManualFailover {
     }
 
     /// {@return until when the data loop was asked to hold writes, 0 when it was not}
-    long writesPausedUntilMs() {
+    public long writesPausedUntilMs() {
         return writesPausedUntilMs;
     }
 
     /// CLUSTER FAILOVER on a replica.
-    void ask(Node primary) {
+    public void ask(Node primary) {
         begin(Phase.ASKED);
         core.outbox.send(primary.outbound, new MfStart(headers.header()));
         core.info("manual failover requested primary=" + primary.id());
     }
 
     /// CLUSTER FAILOVER FORCE on a replica.
-    void force() {
+    public void force() {
         begin(Phase.CAUGHT_UP);
         core.info("manual failover forced");
     }
 
     /// MFSTART at the primary.
-    void requested(Node from, Link link, Links links) {
+    public void requested(Node from, Link link, Links links) {
         if (from.primary != core.myself() || core.recovering) {
             return;
         }
@@ -89,7 +89,7 @@ final class ManualFailover {
     }
 
     /// The data loop has paused writes, at the offset in [Core#status].
-    void writesPaused(Links links) {
+    public void writesPaused(Links links) {
         if (phase != Phase.PAUSING) {
             return;
         }
@@ -105,7 +105,7 @@ final class ManualFailover {
     }
 
     /// A header with PAUSED arrived from `sender`.
-    void pausedHeader(Node sender, long offset) {
+    public void pausedHeader(Node sender, long offset) {
         if (phase == Phase.ASKED && sender == core.myself().primary && pausedOffset == NO_OFFSET) {
             pausedOffset = offset;
             core.info("manual failover primary paused offset=" + offset);
@@ -118,7 +118,7 @@ final class ManualFailover {
 
     /// `sender` has restarted. If it is our primary, it does not know that it has promised to
     /// pause.
-    void primaryRestarted(Node sender) {
+    public void primaryRestarted(Node sender) {
         if (sender == core.myself().primary && pausedOffset != NO_OFFSET) {
             core.warn("manual failover ended because the primary has restarted");
             reset();
@@ -126,7 +126,7 @@ final class ManualFailover {
     }
 
     /// Call this first in every step: the process may have been frozen past the deadline.
-    void checkDeadline() {
+    public void checkDeadline() {
         if (phase == Phase.IDLE || core.nowMs < endMs) {
             return;
         }
@@ -143,7 +143,7 @@ final class ManualFailover {
         return phase == Phase.PAUSING || phase == Phase.PAUSED;
     }
 
-    void tick() {
+    public void tick() {
         checkCaughtUp();
         // The replica has to learn the offset even if a message got lost.
         if (phase == Phase.PAUSED && replica != null && replica.pingSentMs == 0) {
@@ -153,7 +153,7 @@ final class ManualFailover {
 
     /// The offsets must be equal: one beyond the paused offset would mean that the primary wrote
     /// after it had paused.
-    void checkCaughtUp() {
+    public void checkCaughtUp() {
         if (phase == Phase.ASKED
                 && pausedOffset != NO_OFFSET
                 && core.status.link() == HostStatus.Link.UP
@@ -164,7 +164,7 @@ final class ManualFailover {
     }
 
     /// Ends whatever is in progress: on success, on timeout, on any change of role.
-    void reset() {
+    public void reset() {
         if (pausesWrites()) {
             core.outbox.host(new Effect.ResumeWrites());
         }

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// reused. Legal transitions: `unknown -> handshake -> member`, `unknown -> member` by gossip,
 /// `handshake -> unknown` after a node timeout, `member -> unknown` by CLUSTER FORGET, by a
 /// forgotten-node extension, or by RESET.
-final class Membership {
+public final class Membership {
     /// The table never gets larger than this, whatever gossip and MEET bring.
-    static final int NODES_MAX = 4096;
+    public static final int NODES_MAX = 4096;
 
     private static final long NEW_MEMBER_MS = 3000;
 
@@ -27,7 +27,7 @@ final class Membership {
     private final Links links;
     private final Blacklist blacklist;
 
-    Membership(Core core, Links links, Blacklist blacklist) {
+    public Membership(Core core, Links links, Blacklist blacklist) {
         this.core = core;
         this.links = links;
         this.blacklist = blacklist;
@@ -37,7 +37,7 @@ final class Membership {
     /// other side is asked to admit us.
     ///
     /// {@return the node in handshake, or null when none was started}
-    @Nullable Node startHandshake(NodeAddress address, boolean meet) {
+    public @Nullable Node startHandshake(NodeAddress address, boolean meet) {
         for (Node node : core.table.nodes()) {
             if (node.inHandshake()
                     && node.address.ip().equals(address.ip())
@@ -51,7 +51,7 @@ final class Membership {
     }
 
     /// Ends handshakes that have taken too long, and connects to nodes without a link.
-    void tick() {
+    public void tick() {
         for (Node node : List.copyOf(core.table.nodes())) {
             if (node.inHandshake()
                     && core.nowMs - node.createdMs > core.config.handshakeTimeoutMs()) {
@@ -63,7 +63,7 @@ final class Membership {
     }
 
     /// The other side of a handshake has told us its id.
-    void completeHandshake(Node node, BusHeader header, Link link) {
+    public void completeHandshake(Node node, BusHeader header, Link link) {
         // CLUSTER MEET names only one port for clients.
         NodeAddress met = node.address;
         node.address =
@@ -105,7 +105,7 @@ final class Membership {
     ///
     /// Redis keeps switching between the two for ever. A member that has really moved no longer
     /// sends on its old links.
-    boolean isDouble(Node node, Link link, NodeAddress claimed) {
+    public boolean isDouble(Node node, Link link, NodeAddress claimed) {
         Link ours = node.outbound;
         Link theirs = node.inbound;
         if (!link.id.inbound()
@@ -135,7 +135,7 @@ final class Membership {
 
     /// Another node answers at the address of this one. The name and the ports are kept, for
     /// [Lookups].
-    void lostAddress(Node node) {
+    public void lostAddress(Node node) {
         links.dropOutbound(node);
         if (NumericAddress.isName(node.address.ip())) {
             core.info("hostname of a node resolves to another node=" + node.id());
@@ -235,7 +235,7 @@ final class Membership {
     }
 
     /// Applies a new address. {@return whether it was new}
-    boolean moved(Node node, NodeAddress address) {
+    public boolean moved(Node node, NodeAddress address) {
         if (node.isMyself() || node.address.sameEndpoint(address)) {
             return false;
         }
@@ -261,7 +261,7 @@ final class Membership {
     }
 
     /// Removes a node, with its links and its slots.
-    void forget(Node node) {
+    public void forget(Node node) {
         links.drop(node);
         boolean member = !node.inHandshake();
         core.table.remove(node);
@@ -272,7 +272,7 @@ final class Membership {
     }
 
     /// Removes a node on an operator's order, and ignores gossip about it for this long.
-    void forgetForAWhile(Node node, long ttlSeconds) {
+    public void forgetForAWhile(Node node, long ttlSeconds) {
         blacklist.add(node.id(), core.nowMs + ttlSeconds * 1000, core.nowMs);
         forget(node);
         // One nodes.conf that still has the node after a power cut would bring it back everywhere.

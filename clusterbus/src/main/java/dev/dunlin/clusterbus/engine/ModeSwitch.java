@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Switching on takes two records. The first is not lossless yet. Every node of the shard must store it, and from then on asks the keepers
 /// before it leads. The second is lossless, with the primary as its only member. The replicas then join as usual.
-final class ModeSwitch {
+public final class ModeSwitch {
     /// How many node timeouts a switch may take. After that the shard stays as it is.
     private static final int TIMEOUTS = 3;
 
@@ -37,7 +37,7 @@ final class ModeSwitch {
     }
 
     /// The answer OK says that the switch has begun. The [InSyncView] shows when it is done.
-    CommandResult set(ClusterCommand.SetDurability command) {
+    public CommandResult set(ClusterCommand.SetDurability command) {
         ShardRecord held = terms.held();
         if (core.myself().isReplica()) {
             return CommandResult.error("This node is a replica. Send the command to its primary");

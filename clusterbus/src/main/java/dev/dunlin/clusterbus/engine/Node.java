@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Nodes are compared by identity and ordered by id. Roles, slots and membership are changed only
 /// through [ClusterTable] and [Roles], which keep both ends of each relation consistent. Invariant:
 /// exactly one of PRIMARY and REPLICA is set; `primary` is null for a primary.
-final class Node implements Comparable<Node> {
+public final class Node implements Comparable<Node> {
     /// Far more than a replica in sync needs for what its primary has just written.
     private static final long SETTLED_MS = 100;
 
@@ -33,29 +33,29 @@ final class Node implements Comparable<Node> {
 
     private NodeId id;
     private int flags;
-    NodeAddress address;
-    @Nullable String humanNodename;
+    public NodeAddress address;
+    public @Nullable String humanNodename;
 
     /// What a Redis 8 node has announced last; never saved.
-    @Nullable InternalSecret internalSecret;
+    public @Nullable InternalSecret internalSecret;
 
     /// Until when it counts as a new member, which is told of other nodes at once.
-    long newUntilMs;
+    public long newUntilMs;
 
     /// Whether it has become a member by a handshake with us, so that the other nodes depend on us to hear of it.
-    boolean metByUs;
+    public boolean metByUs;
 
     /// Announced by the node, or else that of its primary, or else generated.
     private ShardId shardId;
 
-    final long createdMs;
+    public final long createdMs;
 
     /// The epoch of this node's own claims. A replica keeps the last one it had as a primary; for
     /// its claims see [#claimEpoch].
-    long configEpoch;
+    public long configEpoch;
 
-    @Nullable Node primary;
-    final TreeSet<Node> replicas = new TreeSet<>();
+    public @Nullable Node primary;
+    public final TreeSet<Node> replicas = new TreeSet<>();
 
     /// Only while the slots are being changed; otherwise `slotSet` has them.
     private SlotSet.@Nullable Builder slotBits;
@@ -65,148 +65,148 @@ final class Node implements Comparable<Node> {
 
     /// When we sent the ping that is still unanswered, 0 when there is none. Kept across
     /// reconnects.
-    long pingSentMs;
+    public long pingSentMs;
 
-    long pongReceivedMs;
+    public long pongReceivedMs;
 
     /// When its last message of any kind arrived.
-    long dataReceivedMs;
+    public long dataReceivedMs;
 
-    long failedAtMs;
+    public long failedAtMs;
 
     /// Since when it has been PFAIL or FAIL for us without a break, 0 if it is not.
-    long downSinceMs;
+    public long downSinceMs;
 
     /// When we last cleared its PFAIL or FAIL.
-    long recoveredAtMs;
+    public long recoveredAtMs;
 
     /// Failure reports of other primaries, by reporter, with the time of the last report.
-    final TreeMap<NodeId, Long> failureReports = new TreeMap<>();
+    public final TreeMap<NodeId, Long> failureReports = new TreeMap<>();
 
     /// What it has written, or processed if it is a replica, as its last message said.
-    long offset;
+    public long offset;
 
-    long offsetReceivedMs;
+    public long offsetReceivedMs;
 
     /// What its last heartbeat said about that offset; null unless it is a Dunlin replica of our
     /// shard.
-    @Nullable HistoryExt history;
+    public @Nullable HistoryExt history;
 
     /// What its last heartbeat said about its zone and machine. It is not stored.
-    Location location = Location.UNKNOWN;
+    public Location location = Location.UNKNOWN;
 
     /// What its last heartbeat said about its further ports. It is not stored.
-    ClientEndpoints endpoints = ClientEndpoints.NONE;
+    public ClientEndpoints endpoints = ClientEndpoints.NONE;
 
     /// What its last heartbeat said about its stored configuration, and when. They are not stored.
-    @Nullable ConfigurationStamp configuration;
+    public @Nullable ConfigurationStamp configuration;
 
-    long announcedMs;
+    public long announcedMs;
 
     /// Whether its last heartbeat named any slots, as its own or as those of its primary.
-    boolean claimsSlots;
+    public boolean claimsSlots;
 
     /// When it last answered a ping of ours, 0 if it has not since we started.
-    long answeredMs;
+    public long answeredMs;
 
     /// Since when its headers say that it has restarted and does not serve yet, 0 if they do not.
-    long recoveringSinceMs;
+    public long recoveringSinceMs;
 
     /// Whether it has declared itself failed since we last confirmed its lease.
-    boolean leaseReleased;
+    public boolean leaseReleased;
 
     /// When it last declared itself failed.
-    long declaredFailedMs;
+    public long declaredFailedMs;
 
     /// Whether it is our primary and has named us as the replica with the newest data.
-    boolean nominatedUs;
+    public boolean nominatedUs;
 
     /// The offset of a message that came at least [#SETTLED_MS] before the last one. A replica that
     /// is in sync has this much.
-    long settledOffset;
+    public long settledOffset;
 
     private long laterOffset;
     private long laterMs;
 
     /// Since when this primary has slots and no working replica, 0 if it has one.
-    long orphanedSinceMs;
+    public long orphanedSinceMs;
 
     /// When we last voted for a replica of this primary, not counting repeated votes, and for which
     /// one. 0 and null when there is no such vote, or it is settled.
-    long votedAtMs;
+    public long votedAtMs;
 
-    @Nullable NodeId votedFor;
+    public @Nullable NodeId votedFor;
 
     /// The epoch of that vote, or of its last repetition.
-    long votedEpoch;
+    public long votedEpoch;
 
     /// Until when that vote can still win an election.
-    long voteMayWinUntilMs;
+    public long voteMayWinUntilMs;
 
-    @Nullable Link outbound;
-    @Nullable Link inbound;
+    public @Nullable Link outbound;
+    public @Nullable Link inbound;
 
     /// Send time of the newest ping whose answer confirmed our lease.
-    long confirmedSentMs;
+    public long confirmedSentMs;
 
     /// Send time of the newest ping that it answered without saying that we have failed.
-    long answeredSentMs;
+    public long answeredSentMs;
 
     /// When we last answered its ping with an answer that confirms its lease.
-    long lastConfirmedMs;
+    public long lastConfirmedMs;
 
     /// Whether its last message said that it has the short lease; see [EngineConfig#leaseMsOf].
-    boolean shortLease;
+    public boolean shortLease;
 
     /// The voters that its last message as a primary named; null if there was none.
-    @Nullable VoterSet voterSet;
+    public @Nullable VoterSet voterSet;
 
     /// Whether its last message said that it can be a keeper.
-    boolean isKeeperCapable;
+    public boolean isKeeperCapable;
 
     /// Whether its last message said that it is in the in-sync set of its shard.
-    boolean isInSync;
+    public boolean isInSync;
 
     /// What we last sent it about the record of our shard, and what it has answered since we connected.
-    @Nullable KeptRecord sentRecord;
+    public @Nullable KeptRecord sentRecord;
 
-    @Nullable KeptRecord confirmedRecord;
+    public @Nullable KeptRecord confirmedRecord;
 
     /// When we last sent it a PING.
-    long lastPingMs;
+    public long lastPingMs;
 
     /// When we last sent it a complete gossip section.
-    long fullGossipSentMs;
+    public long fullGossipSentMs;
 
     /// How many connects in a row were refused.
-    int refusedConnects;
+    public int refusedConnects;
 
-    long lastRefusedMs;
-    long lastConnectMs;
+    public long lastRefusedMs;
+    public long lastConnectMs;
 
     /// Whether the last links to it were ended by its side.
-    boolean linksEndedByPeer;
+    public boolean linksEndedByPeer;
 
     /// Whether its headers say that it has paused writes for a manual failover.
-    boolean paused;
+    public boolean paused;
 
     /// The address behind the name that this node announces in place of one. Null until the name is
     /// resolved, and for a node that announces an address.
-    @Nullable String resolvedIp;
+    public @Nullable String resolvedIp;
 
     /// A trial connection to an address where it may be now; see [Lookups].
-    @Nullable Link trial;
+    public @Nullable Link trial;
 
     /// When its name was last looked up, 0 for never, and whether the answer is outstanding.
-    long lookedUpMs;
+    public long lookedUpMs;
 
-    boolean lookupPending;
+    public boolean lookupPending;
 
     /// Whether the last look-up found no address, so that this is logged only once.
-    boolean lookupFailed;
+    public boolean lookupFailed;
 
     /// How many addresses were tried, from which the next one is chosen.
-    int lookups;
+    public int lookups;
 
     private @Nullable NodeView view;
 
@@ -214,9 +214,9 @@ final class Node implements Comparable<Node> {
     private Runnable onChange = () -> {};
 
     /// Nodes that it suspects, and of which we know that they have failed. Our next heartbeat tells it.
-    final TreeSet<Node> missedFailures = new TreeSet<>();
+    public final TreeSet<Node> missedFailures = new TreeSet<>();
 
-    Node(NodeId id, ShardId shardId, int flags, NodeAddress address, long nowMs) {
+    public Node(NodeId id, ShardId shardId, int flags, NodeAddress address, long nowMs) {
         this.id = id;
         this.shardId = shardId;
         this.flags = flags;
@@ -224,7 +224,7 @@ final class Node implements Comparable<Node> {
         this.createdMs = nowMs;
     }
 
-    NodeId id() {
+    public NodeId id() {
         return id;
     }
 
@@ -251,25 +251,25 @@ final class Node implements Comparable<Node> {
         onChange.run();
     }
 
-    ShardId shardId() {
+    public ShardId shardId() {
         return shardId;
     }
 
-    void shardId(ShardId changed) {
+    public void shardId(ShardId changed) {
         shardId = changed;
         onChange.run();
     }
 
-    int flags() {
+    public int flags() {
         return flags;
     }
 
-    boolean has(int mask) {
+    public boolean has(int mask) {
         return (flags & mask) != 0;
     }
 
     /// {@return whether this changed anything}
-    boolean set(int mask) {
+    public boolean set(int mask) {
         if ((flags & mask) == mask) {
             return false;
         }
@@ -279,7 +279,7 @@ final class Node implements Comparable<Node> {
     }
 
     /// {@return whether this changed anything}
-    boolean clear(int mask) {
+    public boolean clear(int mask) {
         if ((flags & mask) == 0) {
             return false;
         }
@@ -288,50 +288,50 @@ final class Node implements Comparable<Node> {
         return true;
     }
 
-    boolean isMyself() {
+    public boolean isMyself() {
         return has(NodeFlags.MYSELF);
     }
 
-    boolean isPrimary() {
+    public boolean isPrimary() {
         return has(NodeFlags.PRIMARY);
     }
 
-    boolean isReplica() {
+    public boolean isReplica() {
         return has(NodeFlags.REPLICA);
     }
 
-    boolean inHandshake() {
+    public boolean inHandshake() {
         return has(NodeFlags.HANDSHAKE);
     }
 
-    boolean isFailed() {
+    public boolean isFailed() {
         return has(NodeFlags.FAIL);
     }
 
-    boolean isSuspected() {
+    public boolean isSuspected() {
         return has(NodeFlags.PFAIL);
     }
 
     /// {@return whether it is a primary with slots}
-    boolean leadsSlots() {
+    public boolean leadsSlots() {
         return isPrimary() && slotCount > 0;
     }
 
     /// {@return the primary of a replica if it is known, else the node itself}
-    Node head() {
+    public Node head() {
         return primary == null ? this : primary;
     }
 
     /// {@return the epoch its slots are claimed under: its own, or its primary's}
-    long claimEpoch() {
+    public long claimEpoch() {
         return isReplica() ? (primary == null ? 0 : primary.configEpoch) : configEpoch;
     }
 
-    int slotCount() {
+    public int slotCount() {
         return slotCount;
     }
 
-    SlotSet slots() {
+    public SlotSet slots() {
         if (slotSet == null) {
             slotSet = Objects.requireNonNull(slotBits).build();
             slotBits = null;
@@ -340,7 +340,7 @@ final class Node implements Comparable<Node> {
     }
 
     /// Keeps `same` in place of its own slots if they are equal. That saves memory, and makes the next comparison quick.
-    void shareSlots(SlotSet same) {
+    public void shareSlots(SlotSet same) {
         if (same.equals(slots())) {
             slotSet = same;
         }
@@ -367,7 +367,7 @@ final class Node implements Comparable<Node> {
     }
 
     /// Records the replication offset from its message.
-    void heardOffset(long newOffset, long nowMs) {
+    public void heardOffset(long newOffset, long nowMs) {
         offset = newOffset;
         offsetReceivedMs = nowMs;
         if (nowMs - laterMs >= SETTLED_MS) {
@@ -377,26 +377,26 @@ final class Node implements Comparable<Node> {
         }
     }
 
-    DataPosition position() {
+    public DataPosition position() {
         return new DataPosition(
                 history == null ? HistoryStamp.UNKNOWN.epoch() : history.epoch(), offset);
     }
 
     /// {@return whether its process is known to be gone: nothing listens at its address, or another
     /// node does}
-    boolean isGone() {
+    public boolean isGone() {
         return refusedConnects > 0 || has(NodeFlags.NOADDR);
     }
 
     /// Forgets our vote for a replica of this primary, because it can no longer matter.
-    void settleVote() {
+    public void settleVote() {
         votedFor = null;
         votedAtMs = 0;
         voteMayWinUntilMs = 0;
     }
 
     /// {@return the numeric address to connect to, null when it is not known}
-    @Nullable String dialIp() {
+    public @Nullable String dialIp() {
         String ip = address.ip();
         if (ip.isEmpty()) {
             return null;
@@ -405,7 +405,7 @@ final class Node implements Comparable<Node> {
     }
 
     /// {@return the name that leads to this node, null when it announces none}
-    @Nullable String lookupName() {
+    public @Nullable String lookupName() {
         if (NumericAddress.isName(address.ip())) {
             return address.ip();
         }
@@ -413,12 +413,12 @@ final class Node implements Comparable<Node> {
         return hostname != null && NumericAddress.isName(hostname) ? hostname : null;
     }
 
-    boolean linked() {
+    public boolean linked() {
         return outbound != null && outbound.open;
     }
 
     /// {@return replicas that are neither suspected nor failed}
-    int workingReplicas() {
+    public int workingReplicas() {
         int count = 0;
         for (Node replica : replicas) {
             if (!replica.has(NodeFlags.PFAIL | NodeFlags.FAIL)) {
@@ -428,15 +428,15 @@ final class Node implements Comparable<Node> {
         return count;
     }
 
-    void touch() {
+    public void touch() {
         view = null;
     }
 
-    boolean viewStale() {
+    public boolean viewStale() {
         return view == null;
     }
 
-    NodeView view() {
+    public NodeView view() {
         if (view == null) {
             view =
                     new NodeView(

@@ -2,7 +2,7 @@
 package dev.dunlin.clusterbus.engine;
 
 /// Distinguishes numeric addresses from names, without ever asking a resolver.
-final class NumericAddress {
+public final class NumericAddress {
     private static final int V4_PARTS = 4;
     private static final int V6_GROUPS_MAX = 8;
     private static final int V6_LENGTH_MAX = 45;
@@ -11,7 +11,7 @@ final class NumericAddress {
 
     /// {@return whether `text` can only be a name. A cheap test, for text that was checked when it
     /// arrived}
-    static boolean isName(String text) {
+    public static boolean isName(String text) {
         if (text.indexOf(':') >= 0) {
             return false;
         }
@@ -24,7 +24,7 @@ final class NumericAddress {
         return false;
     }
 
-    static boolean valid(String text) {
+    public static boolean valid(String text) {
         return text.indexOf(':') >= 0 ? validV6(text) : validV4(text);
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the effects of one step and puts them in order; see [Effect].
-final class Outbox {
+public final class Outbox {
     private static final long NEVER = Long.MAX_VALUE;
     private static final long SAVE_SOON_MS = 1000;
 
@@ -33,7 +33,7 @@ final class Outbox {
     private boolean muted;
 
     /// The table changed in a way that has to be on disk soon.
-    void save() {
+    public void save() {
         save = true;
         viewStale = true;
     }
@@ -41,66 +41,66 @@ final class Outbox {
     /// The table changed in a way that safety does not depend on, so it goes to disk with the next
     /// save, or after a second. The verdict that a node has failed must not wait for a busy disk:
     /// until it is sent, no replica can replace a dead primary.
-    void saveSoon(long nowMs) {
+    public void saveSoon(long nowMs) {
         saveDueMs = Math.min(saveDueMs, nowMs + SAVE_SOON_MS);
         viewStale = true;
     }
 
     /// Turns a change that has waited long enough into a save.
-    void saveWhatIsDue(long nowMs) {
+    public void saveWhatIsDue(long nowMs) {
         save |= nowMs >= saveDueMs;
     }
 
     /// The table changed in a way that has to be on disk before anything is sent.
-    void saveAndSync() {
+    public void saveAndSync() {
         save();
         sync = true;
     }
 
-    void changed() {
+    public void changed() {
         viewStale = true;
     }
 
-    boolean wantsSave() {
+    public boolean wantsSave() {
         return save;
     }
 
-    boolean wantsSync() {
+    public boolean wantsSync() {
         return sync;
     }
 
-    boolean wantsView() {
+    public boolean wantsView() {
         return viewStale;
     }
 
-    void mute(boolean mute) {
+    public void mute(boolean mute) {
         muted = mute;
     }
 
-    boolean muted() {
+    public boolean muted() {
         return muted;
     }
 
-    void host(Effect effect) {
+    public void host(Effect effect) {
         host.add(effect);
     }
 
-    void connect(Effect.Connect effect) {
+    public void connect(Effect.Connect effect) {
         links.add(effect);
     }
 
-    void lookUp(Effect.LookUp effect) {
+    public void lookUp(Effect.LookUp effect) {
         links.add(effect);
     }
 
-    void disconnect(LinkId link) {
+    public void disconnect(LinkId link) {
         links.add(new Effect.Disconnect(link));
     }
 
     /// Sends on `link`; a link that is missing or still connecting loses the message.
     ///
     /// {@return whether the message is on its way}
-    boolean send(@Nullable Link link, BusMessage message) {
+    public boolean send(@Nullable Link link, BusMessage message) {
         if (link == null || !link.open || muted) {
             return false;
         }
@@ -110,7 +110,7 @@ final class Outbox {
     }
 
     /// Sends to every node that has a link and has completed its handshake.
-    void broadcast(ClusterTable table, BusMessage message) {
+    public void broadcast(ClusterTable table, BusMessage message) {
         for (Node node : table.nodes()) {
             if (!node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE)) {
                 send(node.outbound, message);
@@ -118,7 +118,7 @@ final class Outbox {
         }
     }
 
-    void answer(Effect effect) {
+    public void answer(Effect effect) {
         answers.add(effect);
     }
 
@@ -126,7 +126,7 @@ final class Outbox {
         answers.add(new Effect.Note(severity, text));
     }
 
-    void countReceived(BusMessage message) {
+    public void countReceived(BusMessage message) {
         count(received, message);
     }
 
@@ -138,14 +138,14 @@ final class Outbox {
         }
     }
 
-    MessageCounts counts() {
+    public MessageCounts counts() {
         return new MessageCounts(sent, received);
     }
 
     /// {@return all collected effects, in order; the outbox is empty afterwards}
     ///
     /// @param early a view that does not wait for the disk; see [ViewBuilder#beforeSaving]
-    List<Effect> take(
+    public List<Effect> take(
             @Nullable ClusterView early,
             Effect.@Nullable Persist persist,
             @Nullable ClusterView view) {

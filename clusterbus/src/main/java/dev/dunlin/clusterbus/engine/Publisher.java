@@ -10,16 +10,16 @@ import dev.dunlin.clusterbus.wire.PublishBody;
 import dev.dunlin.clusterbus.wire.PublishShard;
 
 /// Sends published messages to all nodes, or to those of our shard. Receivers never forward them.
-final class Publisher {
+public final class Publisher {
     private final Core core;
     private final HeaderComposer headers;
 
-    Publisher(Core core, HeaderComposer headers) {
+    public Publisher(Core core, HeaderComposer headers) {
         this.core = core;
         this.headers = headers;
     }
 
-    void publish(boolean sharded, PublishBody body) {
+    public void publish(boolean sharded, PublishBody body) {
         BusHeader header = headers.header();
         BusMessage headed = sharded ? new PublishShard(header, body) : new Publish(header, body);
         BusMessage light = new LightPublish(sharded, body);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Answers requests as a keeper, and spreads the record of our shard.
 ///
 /// A primary sends its written record to every node until that has confirmed it. A node that may have missed a record asks for it.
-final class RecordExchange {
+public final class RecordExchange {
     private static final long REPEAT_MS = 250;
 
     private final Core core;
@@ -26,7 +26,7 @@ final class RecordExchange {
         this.writer = writer;
     }
 
-    void received(Link link, Node sender, KeeperMessage message) {
+    public void received(Link link, Node sender, KeeperMessage message) {
         KeptRecord theirs = message.kept();
         ShardRecord record = theirs.record();
         if (record != null) {
@@ -69,7 +69,7 @@ final class RecordExchange {
     }
 
     /// Sends what we store about `shard`. The answer tells us what `node` stores.
-    void tell(@Nullable Node node, ShardId shard) {
+    public void tell(@Nullable Node node, ShardId shard) {
         if (node != null && node.isKeeperCapable) {
             core.outbox.send(
                     node.outbound,

@@ -7,7 +7,7 @@ import dev.dunlin.clusterbus.model.SlotTransfer;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the slots that this primary claims in gossip agree with its written record. In lossless mode, gossip only routes clients.
-final class RecordSlots {
+public final class RecordSlots {
     private final Core core;
     private final Epochs epochs;
 
@@ -17,7 +17,7 @@ final class RecordSlots {
     }
 
     /// {@return the slots that a replica takes when it replaces `failed` under `record`} Clients of slots that are being given away wait here until the target claims them.
-    static SlotSet inherited(ShardRecord record, @Nullable Node failed) {
+    public static SlotSet inherited(ShardRecord record, @Nullable Node failed) {
         SlotSet given = record.slotsIn(SlotTransfer.Stage.GIVEN);
         return failed == null
                 ? record.slots()

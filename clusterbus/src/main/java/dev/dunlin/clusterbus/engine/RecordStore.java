@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A node stores every record that is newer than its own, from any sender. A proposer counts the node only if its promised term is
 /// still the proposer's. Nothing is ever removed: a former keeper's record leads a candidate to the present keepers.
-final class RecordStore {
+public final class RecordStore {
     /// As many as a cluster can have nodes.
     private static final int SHARDS_MAX = Membership.NODES_MAX;
 
@@ -32,59 +32,59 @@ final class RecordStore {
         loaded.forEach(one -> kept.put(one.shard(), one));
     }
 
-    List<KeptRecord> all() {
+    public List<KeptRecord> all() {
         return List.copyOf(kept.values());
     }
 
-    KeptRecord of(ShardId shard) {
+    public KeptRecord of(ShardId shard) {
         KeptRecord found = kept.get(shard);
         return found == null ? KeptRecord.none(shard) : found;
     }
 
-    long nonce(ShardId shard) {
+    public long nonce(ShardId shard) {
         return nonces.getOrDefault(shard, 0L);
     }
 
     /// {@return a number that rises whenever a record changes}
-    long changes() {
+    public long changes() {
         return changes;
     }
 
     /// {@return the record of our shard if it is lossless or may be, or else null}
-    @Nullable ShardRecord mine() {
+    public @Nullable ShardRecord mine() {
         return kept.isEmpty() ? null : of(core.myself().shardId()).activeRecord();
     }
 
-    boolean isLossless() {
+    public boolean isLossless() {
         ShardRecord mine = mine();
         return mine != null && mine.lossless();
     }
 
     /// {@return whether the newest record that we know has us in its in-sync set}
-    boolean isMember() {
+    public boolean isMember() {
         ShardRecord mine = mine();
         return mine != null && mine.lossless() && mine.members().contains(core.asMember());
     }
 
     /// {@return whether our shard is lossless and we are not in its in-sync set}
-    boolean isExcluded() {
+    public boolean isExcluded() {
         return isLossless() && !isMember();
     }
 
     /// {@return whether we must stay in our shard, because it counts on our data}
-    boolean bindsUs() {
+    public boolean bindsUs() {
         ShardRecord mine = mine();
         return mine != null && mine.protectsData() && isMember();
     }
 
     /// {@return the lossless record of the shard that `primary` leads, or null}
-    @Nullable ShardRecord losslessOf(Node primary) {
+    public @Nullable ShardRecord losslessOf(Node primary) {
         ShardRecord record = of(primary.shardId()).record();
         return record != null && record.lossless() ? record : null;
     }
 
     /// {@return the lossless records that own some of `slots`} A record of a shard that has left the cluster does not count.
-    List<ShardRecord> owning(SlotSet slots) {
+    public List<ShardRecord> owning(SlotSet slots) {
         var found = new ArrayList<ShardRecord>();
         for (KeptRecord one : kept.values()) {
             ShardRecord record = one.record();
@@ -99,12 +99,12 @@ final class RecordStore {
     }
 
     /// {@return whether another node is of a lossless shard} Its header shows that before its record has arrived.
-    boolean isLossless(Node node) {
+    public boolean isLossless(Node node) {
         return node.isInSync || losslessOf(node) != null;
     }
 
     /// {@return a record that needs `node` as a member or a keeper, or null}
-    @Nullable ShardRecord needing(NodeId node) {
+    public @Nullable ShardRecord needing(NodeId node) {
         for (KeptRecord one : kept.values()) {
             ShardRecord record = one.record();
             if (record != null
@@ -117,7 +117,7 @@ final class RecordStore {
     }
 
     /// Promises `term` to the attempt `nonce`, unless that term or a higher one is promised already.
-    void promise(ShardId shard, long term, long nonce) {
+    public void promise(ShardId shard, long term, long nonce) {
         KeptRecord old = of(shard);
         if (term > old.promisedTerm()
                 && put(new KeptRecord(shard, term, old.record(), old.written()))) {
@@ -127,7 +127,7 @@ final class RecordStore {
     }
 
     /// Stores `record` if it is newer than ours, and notes whether it is written.
-    void store(ShardRecord record, boolean written) {
+    public void store(ShardRecord record, boolean written) {
         KeptRecord old = of(record.shard());
         if (record.isNewerThan(old.record())) {
             long promised = Math.max(old.promisedTerm(), record.term());
@@ -150,7 +150,7 @@ final class RecordStore {
     }
 
     /// CLUSTER RESET HARD: no record names the new id of this node.
-    void clear() {
+    public void clear() {
         kept.clear();
         nonces.clear();
         changes++;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Legal transitions: `recovering -> primary` when no replica is ahead; `recovering -> replica` by
 /// losing its slots.
-final class Recovery {
+public final class Recovery {
     /// How many node timeouts a silent node is waited for. It may be frozen or cut off, and have
     /// all data in its memory. A node whose process is gone gets one node timeout.
     private static final int SILENT_TIMEOUTS = 10;
@@ -48,7 +48,7 @@ final class Recovery {
     private long declareMs;
     private long loggedMs;
 
-    Recovery(
+    public Recovery(
             Core core,
             HeaderComposer headers,
             Heartbeats heartbeats,
@@ -67,7 +67,7 @@ final class Recovery {
     }
 
     /// Does what is due. Called at the end of every step of the engine.
-    void step() {
+    public void step() {
         if (diskFailover.step()) {
             begin();
         }

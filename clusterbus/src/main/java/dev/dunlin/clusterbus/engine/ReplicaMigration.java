@@ -9,20 +9,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One replica moves at a time: the one with the smallest id among all replicas of the primaries
 /// that have the most.
-final class ReplicaMigration {
+public final class ReplicaMigration {
     private static final long ORPHANED_MS_MIN = 5000;
 
     private final Core core;
     private final ClusterState state;
     private final Roles roles;
 
-    ReplicaMigration(Core core, ClusterState state, Roles roles) {
+    public ReplicaMigration(Core core, ClusterState state, Roles roles) {
         this.core = core;
         this.state = state;
         this.roles = roles;
     }
 
-    void tick() {
+    public void tick() {
         for (Node node : core.table.nodes()) {
             if (!isOrphan(node)) {
                 node.orphanedSinceMs = 0;

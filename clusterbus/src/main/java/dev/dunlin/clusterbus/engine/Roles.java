@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 /// RESET; `primary -> replica` by losing its last slot to a node of newer epoch or by CLUSTER
 /// REPLICATE; `replica -> replica` of another primary. Other nodes have the role that their own
 /// headers say.
-final class Roles {
+public final class Roles {
     private final Core core;
     private final Heartbeats heartbeats;
     private final WriteLease lease;
     private final ManualFailover manualFailover;
 
-    Roles(Core core, Heartbeats heartbeats, WriteLease lease, ManualFailover manualFailover) {
+    public Roles(Core core, Heartbeats heartbeats, WriteLease lease, ManualFailover manualFailover) {
         this.core = core;
         this.heartbeats = heartbeats;
         this.lease = lease;
@@ -29,7 +29,7 @@ final class Roles {
     /// nodes are notified.
     ///
     /// @param record the record that we have just written, or null in an asynchronous shard
-    void promote(long epoch, @Nullable ShardRecord record) {
+    public void promote(long epoch, @Nullable ShardRecord record) {
         Node myself = core.myself();
         Node failed = myself.primary;
         myself.configEpoch = Math.max(myself.configEpoch, epoch);
@@ -55,7 +55,7 @@ final class Roles {
     }
 
     /// Changes only the flags and relations.
-    void becomePrimary() {
+    public void becomePrimary() {
         Node myself = core.myself();
         myself.clear(NodeFlags.REPLICA);
         myself.set(NodeFlags.PRIMARY);
@@ -66,12 +66,12 @@ final class Roles {
     ///
     /// If our data is that of another shard, it is useless there, and the offset starts at zero;
     /// with the old offset we could win elections.
-    void replicate(Node primary) {
+    public void replicate(Node primary) {
         replicate(primary, !ClusterTable.sameShard(core.myself(), primary));
     }
 
     /// @param fullSync whether our data is useless to a replica of `primary`
-    void replicate(Node primary, boolean fullSync) {
+    public void replicate(Node primary, boolean fullSync) {
         Node myself = core.myself();
         if (fullSync) {
             core.table.migrating.clear();
@@ -94,14 +94,14 @@ final class Roles {
     }
 
     /// {@return the order to replicate from `primary`, by its numeric address if that is known}
-    static Effect.ReplicateFrom follow(Node primary, boolean fullSync) {
+    public static Effect.ReplicateFrom follow(Node primary, boolean fullSync) {
         String ip = primary.dialIp();
         return new Effect.ReplicateFrom(
                 primary.id(), ip == null ? primary.address : primary.address.withIp(ip), fullSync);
     }
 
     /// Applies what `sender` says about its own role.
-    void heard(Node sender, BusHeader header) {
+    public void heard(Node sender, BusHeader header) {
         if (header.isPrimary()) {
             if (sender.isReplica()) {
                 becamePrimary(sender);
@@ -139,7 +139,7 @@ final class Roles {
     }
 
     /// Records that another node is a primary now.
-    void becamePrimary(Node node) {
+    public void becamePrimary(Node node) {
         boolean hadPrimary = node.primary != null;
         core.table.setPrimary(node, null);
         node.clear(NodeFlags.REPLICA);

@@ -10,20 +10,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// None of them asks other nodes; if two nodes claim the same slot, their epochs decide later.
 /// Error texts are Redis's.
-final class SlotCommands {
+public final class SlotCommands {
     private final Core core;
     private final Epochs epochs;
     private final Roles roles;
     private final Heartbeats heartbeats;
 
-    SlotCommands(Core core, Epochs epochs, Roles roles, Heartbeats heartbeats) {
+    public SlotCommands(Core core, Epochs epochs, Roles roles, Heartbeats heartbeats) {
         this.core = core;
         this.epochs = epochs;
         this.roles = roles;
         this.heartbeats = heartbeats;
     }
 
-    CommandResult addSlots(ClusterCommand.AddSlots command) {
+    public CommandResult addSlots(ClusterCommand.AddSlots command) {
         var slots = SlotSet.builder();
         CommandResult refusal = collect(command.ranges(), slots, true);
         if (refusal != null) {
@@ -37,7 +37,7 @@ final class SlotCommands {
         return changed();
     }
 
-    CommandResult delSlots(ClusterCommand.DelSlots command) {
+    public CommandResult delSlots(ClusterCommand.DelSlots command) {
         var slots = SlotSet.builder();
         CommandResult refusal = collect(command.ranges(), slots, false);
         if (refusal != null) {
@@ -68,7 +68,7 @@ final class SlotCommands {
         return null;
     }
 
-    CommandResult flushSlots(ClusterCommand.FlushSlots command) {
+    public CommandResult flushSlots(ClusterCommand.FlushSlots command) {
         if (!command.databaseEmpty()) {
             return CommandResult.error("DB must be empty to perform CLUSTER FLUSHSLOTS.");
         }
@@ -76,7 +76,7 @@ final class SlotCommands {
         return changed();
     }
 
-    CommandResult migrating(ClusterCommand.SetSlotMigrating command) {
+    public CommandResult migrating(ClusterCommand.SetSlotMigrating command) {
         if (core.myself().isReplica()) {
             return onlyPrimaries();
         }
@@ -94,7 +94,7 @@ final class SlotCommands {
         return changed();
     }
 
-    CommandResult importing(ClusterCommand.SetSlotImporting command) {
+    public CommandResult importing(ClusterCommand.SetSlotImporting command) {
         if (core.myself().isReplica()) {
             return onlyPrimaries();
         }
@@ -114,7 +114,7 @@ final class SlotCommands {
         return changed();
     }
 
-    CommandResult stable(ClusterCommand.SetSlotStable command) {
+    public CommandResult stable(ClusterCommand.SetSlotStable command) {
         if (core.myself().isReplica()) {
             return onlyPrimaries();
         }
@@ -123,7 +123,7 @@ final class SlotCommands {
         return changed();
     }
 
-    CommandResult assign(ClusterCommand.SetSlotNode command) {
+    public CommandResult assign(ClusterCommand.SetSlotNode command) {
         Node myself = core.myself();
         if (myself.isReplica()) {
             return onlyPrimaries();
@@ -172,7 +172,7 @@ final class SlotCommands {
         return changed();
     }
 
-    CommandResult take(ClusterCommand.TakeSlots command) {
+    public CommandResult take(ClusterCommand.TakeSlots command) {
         if (core.myself().isReplica()) {
             return onlyPrimaries();
         }
@@ -197,7 +197,7 @@ final class SlotCommands {
         return changed();
     }
 
-    CommandResult keep(ClusterCommand.KeepSlots command) {
+    public CommandResult keep(ClusterCommand.KeepSlots command) {
         if (core.myself().isReplica()) {
             return onlyPrimaries();
         }

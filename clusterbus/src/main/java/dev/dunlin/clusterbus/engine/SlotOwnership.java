@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// may be elected at any moment.
 ///
 /// An asynchronous node wins no slot of a lossless shard, whatever its epoch is (ADR 37).
-final class SlotOwnership {
+public final class SlotOwnership {
     private final Core core;
     private final HeaderComposer headers;
     private final Roles roles;
@@ -32,7 +32,7 @@ final class SlotOwnership {
     private final StrayKeys strayKeys;
     private final RecordExchange exchange;
 
-    SlotOwnership(
+    public SlotOwnership(
             Core core,
             HeaderComposer headers,
             Roles roles,
@@ -50,7 +50,7 @@ final class SlotOwnership {
     }
 
     /// The outcome for one claimed slot.
-    enum Claim {
+    public enum Claim {
         /// It is bound to the claimant already.
         CONFIRMED,
         /// It goes to the claimant.
@@ -60,7 +60,7 @@ final class SlotOwnership {
     }
 
     /// The rule for one slot, alone.
-    static Claim decide(
+    public static Claim decide(
             boolean boundToClaimant, boolean unclaimed, long ownerEpoch, long claimEpoch) {
         if (boundToClaimant) {
             return Claim.CONFIRMED;
@@ -69,7 +69,7 @@ final class SlotOwnership {
     }
 
     /// A primary says that it owns `slots` under `epoch`, in its header or through an UPDATE.
-    void claimed(Node claimant, long epoch, SlotSet slots, boolean wasReplica) {
+    public void claimed(Node claimant, long epoch, SlotSet slots, boolean wasReplica) {
         if (claimant.isMyself()) {
             return;
         }
@@ -245,7 +245,7 @@ final class SlotOwnership {
 
     /// Corrects a primary that claims a slot which another node owns under a newer epoch. One
     /// UPDATE at a time is enough: if the primary still claims too much, its next message shows it.
-    void correct(Node sender, BusHeader header) {
+    public void correct(Node sender, BusHeader header) {
         if (!header.isPrimary() || header.slots().equals(sender.slots())) {
             return;
         }
@@ -255,7 +255,7 @@ final class SlotOwnership {
         }
     }
 
-    void sendUpdate(Node to, Node owner) {
+    public void sendUpdate(Node to, Node owner) {
         core.outbox.send(
                 to.outbound,
                 new Update(
@@ -267,7 +267,7 @@ final class SlotOwnership {
 
     /// {@return the owner of the first of `slots` that is not `claimant`'s and is known under a
     /// newer epoch, or null}
-    @Nullable Node newerOwner(SlotSet slots, @Nullable Node claimant, long epoch) {
+    public @Nullable Node newerOwner(SlotSet slots, @Nullable Node claimant, long epoch) {
         for (int slot = slots.next(0); slot >= 0; slot = slots.next(slot + 1)) {
             Node owner = core.table.owner(slot);
             if (owner != null
@@ -281,7 +281,7 @@ final class SlotOwnership {
     }
 
     /// Another node tells us which slots `subject` owns. We ignore it if that is this node.
-    void updateReceived(NodeId subject, long epoch, SlotSet slots) {
+    public void updateReceived(NodeId subject, long epoch, SlotSet slots) {
         Node node = core.table.find(subject);
         if (node == null || node.isMyself() || node.inHandshake()) {
             return;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each step is a written record, and follows from the written record of the other shard. So any successor of either primary goes on
 /// from there. No timeout undoes GIVEN. The source aborts by removing its offer, and a successor always does.
-final class SlotTransfers {
+public final class SlotTransfers {
     /// The limit keeps a record small.
     private static final int TRANSFERS_MAX = 64;
 
@@ -77,7 +77,7 @@ final class SlotTransfers {
         return offers.isEmpty() && imports.isEmpty();
     }
 
-    CommandResult offer(ClusterCommand.OfferSlots command) {
+    public CommandResult offer(ClusterCommand.OfferSlots command) {
         ShardRecord record = newest();
         ShardRecord target = peerOf(command.target());
         if (record == null || target == null) {
@@ -94,7 +94,7 @@ final class SlotTransfers {
         return accepted();
     }
 
-    CommandResult give(ClusterCommand.GiveSlots command) {
+    public CommandResult give(ClusterCommand.GiveSlots command) {
         for (Offer offer : offers) {
             if (offer.slots.equals(command.slots())) {
                 offer.isComplete = true;
@@ -104,12 +104,12 @@ final class SlotTransfers {
         return CommandResult.error("These slots are not offered");
     }
 
-    CommandResult withdraw(ClusterCommand.WithdrawSlots command) {
+    public CommandResult withdraw(ClusterCommand.WithdrawSlots command) {
         offers.removeIf(offer -> offer.slots.equals(command.slots()));
         return accepted();
     }
 
-    CommandResult prepare(ClusterCommand.PrepareSlots command) {
+    public CommandResult prepare(ClusterCommand.PrepareSlots command) {
         ShardRecord record = newest();
         ShardRecord source = peerOf(command.source());
         if (record == null || source == null) {

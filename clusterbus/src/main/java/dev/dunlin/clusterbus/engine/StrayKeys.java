@@ -13,7 +13,7 @@ import dev.dunlin.clusterbus.model.SlotSet;
 ///   importing.
 /// - Slots without an owner are taken only if no other node has slots. That is how a data set gets
 ///   into a new cluster.
-final class StrayKeys {
+public final class StrayKeys {
     private final Core core;
 
     /// Whether the data is as it was loaded, or as this node had it when it was a primary, so that
@@ -28,7 +28,7 @@ final class StrayKeys {
     /// Slots that our former replica has taken while we still have others.
     private SlotSet withNewPrimary = SlotSet.EMPTY;
 
-    StrayKeys(Core core) {
+    public StrayKeys(Core core) {
         this.core = core;
     }
 
@@ -52,7 +52,7 @@ final class StrayKeys {
     }
 
     /// @param leaseSinceMs when the majority confirmed our lease
-    void tick(long leaseSinceMs) {
+    public void tick(long leaseSinceMs) {
         if (core.myself().isReplica()) {
             withNewPrimary = SlotSet.EMPTY;
         } else if (keepsKeysOfNewPrimary() && leaseSinceMs > lostAtMs) {
@@ -62,7 +62,7 @@ final class StrayKeys {
     }
 
     /// The host has reported a new [Core#status].
-    void statusChanged() {
+    public void statusChanged() {
         core.keysAreBeingDeleted &= core.myself().isPrimary();
         if (core.status.link() == HostStatus.Link.UP) {
             unsynced = false;
@@ -76,7 +76,7 @@ final class StrayKeys {
     }
 
     /// Our data set has keys in `slots`.
-    void found(SlotSet slots) {
+    public void found(SlotSet slots) {
         Node myself = core.myself();
         boolean beingDeleted = core.keysAreBeingDeleted;
         core.keysAreBeingDeleted = false;

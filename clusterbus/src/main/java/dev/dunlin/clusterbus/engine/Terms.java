@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 /// only because of a promise, the holder wins a higher term and goes on.
 ///
 /// Legal transitions: `none -> claiming -> holding -> none`, and `claiming -> none`.
-final class Terms {
+public final class Terms {
     private static final int BACKOFF_MS_MAX = 50;
 
     /// The former keepers may have promised any term that is near ours.
     private static final long STEP_WITHOUT_KEEPERS = 1000;
 
     /// Why a term is claimed.
-    enum Purpose {
+    public enum Purpose {
         /// A replica has won the votes of the primaries.
         ELECTION,
         /// A primary has restarted, or has lost its term.
@@ -41,7 +41,7 @@ final class Terms {
     /// @param replaced a former primary that certainly has no lease, so that it can be dropped at once; or null
     /// @param newKeepers empty, unless there are no keepers yet or they are given up
     /// @param onWon called when the first record is written. A replica must promote itself in it, or the term is given up
-    record Claim(
+    public record Claim(
             Purpose purpose,
             @Nullable NodeId replaced,
             List<NodeId> newKeepers,
@@ -71,7 +71,7 @@ final class Terms {
         this.slots = slots;
     }
 
-    @Nullable ShardRecord held() {
+    public @Nullable ShardRecord held() {
         return held;
     }
 
@@ -93,12 +93,12 @@ final class Terms {
         return incarnation;
     }
 
-    boolean isClaiming() {
+    public boolean isClaiming() {
         return claim != null;
     }
 
     /// Begins to win a term. Does nothing while we hold or claim one, except for an accepted loss, which restarts it.
-    void claim(Claim wanted) {
+    public void claim(Claim wanted) {
         if ((held == null && claim == null) || wanted.purpose() == Purpose.LOSS) {
             giveUp();
             claim = wanted;
@@ -107,7 +107,7 @@ final class Terms {
     }
 
     /// Ends the claim if it has this purpose.
-    void withdraw(Purpose purpose) {
+    public void withdraw(Purpose purpose) {
         if (claim != null && claim.purpose() == purpose) {
             giveUp();
         }
@@ -122,7 +122,7 @@ final class Terms {
     }
 
     /// Does what is due. Called at the end of every step of the engine.
-    void step() {
+    public void step() {
         if (held != null && isDeposed(held)) {
             core.info("term lost term=" + held.term());
             giveUp();

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /// The importing mark alone proves nothing: it may be left from an earlier attempt, and the slot
 /// may have gone to a third node. So this node takes the slot only after every other primary has
 /// answered without claiming it.
-final class UnfinishedImports {
+public final class UnfinishedImports {
     private final Core core;
     private final Epochs epochs;
     private final Heartbeats heartbeats;
@@ -19,13 +19,13 @@ final class UnfinishedImports {
     /// By slot, when we learned that its source no longer claims it.
     private final TreeMap<Integer, Long> givenUpMs = new TreeMap<>();
 
-    UnfinishedImports(Core core, Epochs epochs, Heartbeats heartbeats) {
+    public UnfinishedImports(Core core, Epochs epochs, Heartbeats heartbeats) {
         this.core = core;
         this.epochs = epochs;
         this.heartbeats = heartbeats;
     }
 
-    void tick() {
+    public void tick() {
         if (core.table.importing.isEmpty() && givenUpMs.isEmpty()) {
             return;
         }

@@ -5,7 +5,7 @@ package dev.dunlin.clusterbus.engine;
 ///
 /// A lease and an election exclude each other only if both majorities are taken from the same nodes. So a primary announces its
 /// [VoterSet] in every header, and its replicas use that instead of their own setting.
-final class Voters {
+public final class Voters {
     private final Core core;
     private long countedRevision = -1;
     private VoterSet countedSet = VoterSet.PRIMARIES;
@@ -15,7 +15,7 @@ final class Voters {
         this.core = core;
     }
 
-    VoterSet set() {
+    public VoterSet set() {
         Node primary = core.myself().primary;
         if (primary != null && primary.voterSet != null) {
             return primary.voterSet;
@@ -23,11 +23,11 @@ final class Voters {
         return core.config.voterSet();
     }
 
-    boolean contains(Node node) {
+    public boolean contains(Node node) {
         return node.leadsSlots() || (!node.inHandshake() && set() == VoterSet.ALL);
     }
 
-    int count() {
+    public int count() {
         if (countedRevision != core.table.revision() || countedSet != set()) {
             countedRevision = core.table.revision();
             countedSet = set();
@@ -42,7 +42,7 @@ final class Voters {
     }
 
     /// {@return how many votes or reports make a majority}
-    int quorum() {
+    public int quorum() {
         return count() / 2 + 1;
     }
 }

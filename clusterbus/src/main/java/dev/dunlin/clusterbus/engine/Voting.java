@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Answers vote requests: gathers the facts for [VoteRules], and saves a granted vote before it is
 /// sent.
-final class Voting {
+public final class Voting {
     private final Core core;
     private final HeaderComposer headers;
     private final LeaseGrants grants;
@@ -22,7 +22,7 @@ final class Voting {
     private final SlotOwnership ownership;
     private final RecordExchange exchange;
 
-    Voting(
+    public Voting(
             Core core,
             HeaderComposer headers,
             LeaseGrants grants,
@@ -40,7 +40,7 @@ final class Voting {
     /// Sends our vote, if the candidate gets it.
     ///
     /// @param outranked whether we are a better candidate for the same shard
-    void requested(Node candidate, BusHeader header, boolean outranked) {
+    public void requested(Node candidate, BusHeader header, boolean outranked) {
         if (vote(candidate, header, outranked)) {
             core.outbox.send(candidate.outbound, new FailoverAuthAck(headers.header()));
         }
@@ -121,7 +121,7 @@ final class Voting {
     /// cannot win again: if `sender` claims slots later, it has won another election. So we no
     /// longer withhold its lease or make its other replicas wait. Without this, a shard that is
     /// handed back at once would stall.
-    void settle(Node sender, BusHeader header) {
+    public void settle(Node sender, BusHeader header) {
         NodeId votedFor = sender.votedFor;
         if (votedFor != null
                 && !header.isPrimary()

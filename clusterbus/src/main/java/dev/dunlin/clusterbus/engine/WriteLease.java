@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// happens ([EngineConfig#aloneMs]): a peer that is away for less than a node timeout does not stop
 /// it. This applies only to pings that were sent while it had no replica: a replica that has left
 /// may have been elected, and we may be the last to hear of it.
-final class WriteLease {
+public final class WriteLease {
     private static final long NEVER = Long.MAX_VALUE;
 
     /// An epoch before all others.
@@ -72,27 +72,27 @@ final class WriteLease {
 
     private @Nullable EngineConfig settledConfig;
 
-    WriteLease(Core core) {
+    public WriteLease(Core core) {
         this.core = core;
         this.replicasAtLapse = List.copyOf(core.myself().replicas);
         this.epochServed = replicasAtLapse.isEmpty() ? core.table.currentEpoch() : NO_EPOCH;
     }
 
-    WriteLeaseView view() {
+    public WriteLeaseView view() {
         return view;
     }
 
-    boolean held() {
+    public boolean held() {
         return held;
     }
 
     /// {@return whether this is a primary whose clients wait for the answers of others}
-    boolean isAwaited() {
+    public boolean isAwaited() {
         return !held && core.myself().isPrimary() && !core.outbox.muted();
     }
 
     /// Call this first in every step: the event may already belong to a time after the lapse.
-    void observeTime() {
+    public void observeTime() {
         if (held && !view.validAt(core.nowMs)) {
             lapse();
             core.warn("write lease lapsed validUntil=" + view.validUntilMs());
@@ -102,7 +102,7 @@ final class WriteLease {
 
     /// Ends the lease, after a freeze or after a vote for our replacement. Only answers to pings
     /// sent from now on count.
-    void restart() {
+    public void restart() {
         countFromNow();
         lapse();
         recompute();
@@ -118,7 +118,7 @@ final class WriteLease {
 
     /// {@return whether we must take a new configEpoch before we serve, because a silent replica
     /// may have been elected}
-    boolean needsNewEpoch() {
+    public boolean needsNewEpoch() {
         return newEpochDue;
     }
 
@@ -129,7 +129,7 @@ final class WriteLease {
 
     /// We have just become a primary, or taken a new configEpoch. Only answers to pings sent from
     /// now on count, because voters get our new claims before these pings.
-    void underNewEpoch() {
+    public void underNewEpoch() {
         countFromNow();
         epochServed = core.table.currentEpoch();
 
@@ -166,7 +166,7 @@ final class WriteLease {
     ///
     /// @param epoch currentEpoch in its answer
     /// @param heldFailed whether the answer says that we have failed
-    void answered(Node node, long sentMs, long epoch, boolean heldFailed) {
+    public void answered(Node node, long sentMs, long epoch, boolean heldFailed) {
         if (sentMs < notBeforeMs || heldFailed) {
             return;
         }
@@ -177,7 +177,7 @@ final class WriteLease {
     }
 
     /// Recomputes the lease from the confirmations.
-    void settle() {
+    public void settle() {
         if (!mayWaitForTick()) {
             recompute();
         }

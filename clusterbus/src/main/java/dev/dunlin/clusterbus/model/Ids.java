@@ -5,7 +5,7 @@ import java.util.random.RandomGenerator;
 
 /// The format that node ids and shard ids share: forty characters out of `0-9a-z`. Those we
 /// generate are hexadecimal.
-final class Ids {
+public final class Ids {
     static final int BYTES = 40;
     private static final String HEX = "0123456789abcdef";
 
@@ -24,7 +24,7 @@ final class Ids {
         return true;
     }
 
-    static String random(RandomGenerator random) {
+    public static String random(RandomGenerator random) {
         var text = new StringBuilder(BYTES);
         while (text.length() < BYTES) {
             long bits = random.nextLong();

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// One engine among peers that the test plays: node `1` is the engine; `2` and so on are what the test makes them.
 ///
 /// Connections open as soon as the engine asks for them, and every PING of the engine is answered unless the peer is silent.
-final class EngineHarness {
+public final class EngineHarness {
     static final long START_MS = 1_700_000_000_000L;
     static final long NODE_TIMEOUT_MS = 1000;
 
@@ -106,7 +106,7 @@ final class EngineHarness {
     long nowMs = START_MS;
     private long nextToken = 1;
 
-    static NodeId id(int number) {
+    public static NodeId id(int number) {
         return new NodeId(String.format("%040x", number));
     }
 

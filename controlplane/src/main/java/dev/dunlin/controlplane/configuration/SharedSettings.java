@@ -44,12 +44,12 @@ public final class SharedSettings {
     }
 
     /// {@return whether the directive is also copied between different programs or releases}
-    static boolean isPortable(String name) {
+    public static boolean isPortable(String name) {
         return OF_APPLICATIONS.contains(name);
     }
 
     /// {@return whether a new node keeps its own value} It keeps a memory limit, which fits its machine, and persistence is never turned off.
-    static boolean keepsOwn(String name, String own, String others) {
+    public static boolean keepsOwn(String name, String own, String others) {
         return switch (name) {
             case "maxmemory" -> !own.equals("0");
             case "appendonly" -> own.equals("yes");
@@ -60,7 +60,7 @@ public final class SharedSettings {
     }
 
     /// {@return the value as far as it should be equal} Machines may differ in size, but either all nodes have a memory limit or none has.
-    static String comparable(String name, String value) {
+    public static String comparable(String name, String value) {
         return name.equals("maxmemory") && !value.equals("0") ? "a limit" : value;
     }
 }

@@ -8,11 +8,11 @@ import dev.dunlin.controlplane.topology.ClusterNode;
 import java.util.List;
 
 /// Plans to start a stopped lossless shard from a node that may lack acknowledged writes.
-final class AcceptLoss {
+public final class AcceptLoss {
     private AcceptLoss() {}
 
     /// Plans to start the shard of `node` with the data that this node has.
-    static Plan fromMember(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
+    public static Plan fromMember(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
         ShardDurability shard = ShardDurability.of(snapshot, node);
         if (snapshot.answerOf(node).isEmpty()) {
             throw new Refused(
@@ -30,7 +30,7 @@ final class AcceptLoss {
     }
 
     /// Plans to start the shard of `lost` without any data, on a blank node.
-    static Plan fromBlankNode(ClusterSnapshot snapshot, NodeProbe node, ClusterNode lost)
+    public static Plan fromBlankNode(ClusterSnapshot snapshot, NodeProbe node, ClusterNode lost)
             throws Refused {
         ShardDurability shard = ShardDurability.of(snapshot, lost);
         requireStopped(snapshot, shard, node.id());

@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Lets an empty node join, as a replica or as a primary with or without its share of the slots.
-final class AddNode {
+public final class AddNode {
     private AddNode() {}
 
     /// What the new node is to be.
-    sealed interface Role {
+    public sealed interface Role {
         /// It owns slots, now or later.
         ///
         /// @param rebalance whether it gets its share of the slots at once
@@ -29,7 +29,7 @@ final class AddNode {
     }
 
     /// @param weights of the primaries, for a rebalance
-    static Plan plan(
+    public static Plan plan(
             ClusterSnapshot snapshot, NodeProbe node, Role role, Map<NodeId, Double> weights)
             throws Refused {
         Topology topology = snapshot.topology();

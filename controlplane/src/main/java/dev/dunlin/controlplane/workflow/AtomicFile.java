@@ -10,11 +10,11 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /// Replaces small files of the control plane, at once or not at all.
-final class AtomicFile {
+public final class AtomicFile {
     private AtomicFile() {}
 
     /// The file is on disk when this returns. Only its owner can read it, because it may hold password hashes.
-    static void replace(Path file, byte[] content) throws IOException {
+    public static void replace(Path file, byte[] content) throws IOException {
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(fresh);
         Files.createFile(

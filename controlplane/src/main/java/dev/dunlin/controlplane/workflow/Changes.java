@@ -82,7 +82,7 @@ public final class Changes {
         return known.configurations(snapshot.answering(_ -> true));
     }
 
-    static Refused denied(NodeException e) {
+    public static Refused denied(NodeException e) {
         return new Refused(
                 Refused.Code.DENIED,
                 "a node refuses the control plane: " + e.text(),
@@ -471,7 +471,7 @@ public final class Changes {
         return require(topology, id.value());
     }
 
-    static ClusterNode require(Topology topology, String name) throws Refused {
+    public static ClusterNode require(Topology topology, String name) throws Refused {
         return topology.find(name)
                 .orElseThrow(() ->
                         new Refused(

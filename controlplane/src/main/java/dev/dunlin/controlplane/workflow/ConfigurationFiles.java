@@ -16,7 +16,7 @@ import java.util.Set;
 /// no password hash is in a journal or a plan.
 ///
 /// Thread: any.
-final class ConfigurationFiles {
+public final class ConfigurationFiles {
     /// How many files are kept besides those that the history needs: three for each plan that may still be started.
     private static final int UNUSED_MAX = 3 * PlanCache.PLANS_MAX;
 
@@ -29,18 +29,18 @@ final class ConfigurationFiles {
     }
 
     /// Writes a version. {@return its digest}
-    synchronized String keep(StoredConfiguration configuration) throws IOException {
+    public synchronized String keep(StoredConfiguration configuration) throws IOException {
         String digest = digest(configuration);
         AtomicFile.replace(
                 directory.resolve(digest + SUFFIX), configuration.text().getBytes(ISO_8859_1));
         return digest;
     }
 
-    static String digest(StoredConfiguration configuration) {
+    public static String digest(StoredConfiguration configuration) {
         return Sha256.shortHex(configuration.text().getBytes(ISO_8859_1));
     }
 
-    synchronized StoredConfiguration read(String digest) throws IOException {
+    public synchronized StoredConfiguration read(String digest) throws IOException {
         Path file = directory.resolve(digest + SUFFIX);
         byte[] bytes = Files.readAllBytes(file);
         if (!Sha256.shortHex(bytes).equals(digest)) {
@@ -50,7 +50,7 @@ final class ConfigurationFiles {
     }
 
     /// Deletes the oldest files whose digests are not `needed`.
-    synchronized void prune(Set<String> needed) throws IOException {
+    public synchronized void prune(Set<String> needed) throws IOException {
         var unused = new HashMap<Path, Long>();
         try (var files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
             for (Path file : files) {

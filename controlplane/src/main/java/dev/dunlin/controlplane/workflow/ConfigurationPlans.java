@@ -22,16 +22,16 @@ import java.util.TreeSet;
 /// Adapts plans so that a node has the cluster's settings, users and function libraries before it serves clients.
 ///
 /// Thread: the caller's; it asks the nodes and blocks.
-record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
+public record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
     /// {@return the addresses of the primaries that have slots and answer}
-    static List<HostPort> owners(ClusterSnapshot snapshot) {
+    public static List<HostPort> owners(ClusterSnapshot snapshot) {
         return snapshot.answering(node -> !node.slots().isEmpty());
     }
 
     /// {@return the plan, with a first step that copies items of these kinds if the joining node lacks some}
     ///
     /// @param stored what the node gets anyway when it joins
-    Plan joining(Plan plan, NodeProbe node, List<ConfigItem.Kind> kinds, StoredConfiguration stored)
+    public Plan joining(Plan plan, NodeProbe node, List<ConfigItem.Kind> kinds, StoredConfiguration stored)
             throws Refused {
         if (kinds.isEmpty()) {
             return plan;
@@ -63,7 +63,7 @@ record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
     ///
     /// Otherwise they would each copy the data of another shard, and further moves to that shard would have to wait for them. The step
     /// after the plan's last move must wait until all nodes agree.
-    Plan keepingRoles(Plan plan) throws Refused {
+    public Plan keepingRoles(Plan plan) throws Refused {
         var emptied =
                 plan.shards().stream()
                         .filter(shard -> shard.slotsBefore() > 0 && shard.slotsAfter() == 0)
@@ -103,7 +103,7 @@ record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
     }
 
     /// {@return a warning for each joining node that cannot store the cluster's stored configuration}
-    List<String> cannotStore(List<NodeProbe> joining) {
+    public List<String> cannotStore(List<NodeProbe> joining) {
         boolean anyStored =
                 snapshot.topology().nodes().stream()
                         .anyMatch(node -> Info.configurationVersion(snapshot.infoOf(node)) > 0);
@@ -116,7 +116,7 @@ record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
     }
 
     /// {@return a warning for each member that gets slots and lacks users or libraries of their source}
-    List<String> warnings(Plan plan) {
+    public List<String> warnings(Plan plan) {
         var ends = new HashSet<NodeId>();
         plan.moves()
                 .forEach(move ->

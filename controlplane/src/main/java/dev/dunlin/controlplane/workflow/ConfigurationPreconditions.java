@@ -25,12 +25,12 @@ import java.util.concurrent.ConcurrentHashMap;
 /// What must hold for every change of the stored configuration. It is checked for the plan, and again whenever the step starts.
 ///
 /// Thread: the caller's; it asks the nodes and blocks.
-record ConfigurationPreconditions(
+public record ConfigurationPreconditions(
         ConfigurationCommands commands, Round round, ClusterSnapshot snapshot) {
     static final ConfigItem APPEND_ONLY = new ConfigItem(ConfigItem.Kind.SETTING, "appendonly");
 
     /// {@return the newest version on any member}
-    StoredConfiguration newest() throws NodeException {
+    public StoredConfiguration newest() throws NodeException {
         Optional<ClusterNode> node =
                 snapshot.topology().nodes().stream()
                         .filter(each -> version(each) > 0)
@@ -47,7 +47,7 @@ record ConfigurationPreconditions(
     /// Throws [Refused] unless the cluster can change from `before` to `next` now.
     ///
     /// @return for each node that has accepted it, what [ConfigurationCommands#check] returns
-    Map<HostPort, Map<ConfigItem, String>> require(
+    public Map<HostPort, Map<ConfigItem, String>> require(
             StoredConfiguration before, StoredConfiguration next) throws Refused {
         if (next.text().length() > StoredConfiguration.BYTES_MAX) {
             throw new Refused(
@@ -124,7 +124,7 @@ record ConfigurationPreconditions(
         return previews;
     }
 
-    void requireAllCanStore() throws Refused {
+    public void requireAllCanStore() throws Refused {
         for (ClusterNode node : snapshot.topology().nodes()) {
             if (snapshot.answerOf(node).isPresent() && version(node) < 0) {
                 throw new Refused(
@@ -147,7 +147,7 @@ record ConfigurationPreconditions(
 
     /// {@return whether the other members cannot make a change of their own} Exactly half of the members are enough if they include most
     /// primaries with slots.
-    boolean isQuorum(Collection<HostPort> reached) {
+    public boolean isQuorum(Collection<HostPort> reached) {
         List<ClusterNode> members = snapshot.topology().nodes();
         List<ClusterNode> away = away(reached);
         return 2 * away.size() < members.size()
@@ -158,7 +158,7 @@ record ConfigurationPreconditions(
         return nodes.stream().filter(node -> !node.slots().isEmpty()).count();
     }
 
-    String withoutQuorum(Collection<HostPort> reached) {
+    public String withoutQuorum(Collection<HostPort> reached) {
         return "a change needs a majority of the nodes, and there is no answer from "
                 + ItemText.nodes(away(reached).stream().map(ClusterNode::name).toList());
     }

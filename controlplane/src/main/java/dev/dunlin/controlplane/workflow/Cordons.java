@@ -19,10 +19,10 @@ import java.util.stream.Stream;
 /// The nodes and hosts that are drained, kept across restarts.
 ///
 /// Thread: any.
-final class Cordons {
+public final class Cordons {
     /// @param target a host, or the id of a node
     /// @param primaries the nodes there that were primaries before it was drained
-    record Cordon(String target, List<NodeId> primaries) {
+    public record Cordon(String target, List<NodeId> primaries) {
         boolean covers(ClusterSnapshot snapshot, ClusterNode node) {
             return node.id().value().equals(target) || isOnHost(snapshot, node, target);
         }
@@ -40,21 +40,21 @@ final class Cordons {
     }
 
     /// {@return whether the node names this machine, or has this host in its address}
-    static boolean isOnHost(ClusterSnapshot snapshot, ClusterNode node, String host) {
+    public static boolean isOnHost(ClusterSnapshot snapshot, ClusterNode node, String host) {
         return snapshot.placeOf(node).host().equals(host)
                 || (node.address() != null && node.address().host().equals(host));
     }
 
-    synchronized Optional<Cordon> find(String target) {
+    public synchronized Optional<Cordon> find(String target) {
         return all.stream().filter(cordon -> cordon.target().equals(target)).findFirst();
     }
 
-    synchronized List<Cordon> all() {
+    public synchronized List<Cordon> all() {
         return all;
     }
 
     /// {@return the members that are drained}
-    synchronized Set<NodeId> drained(ClusterSnapshot snapshot) {
+    public synchronized Set<NodeId> drained(ClusterSnapshot snapshot) {
         return snapshot.topology().nodes().stream()
                 .filter(node -> all.stream().anyMatch(cordon -> cordon.covers(snapshot, node)))
                 .map(ClusterNode::id)
@@ -62,7 +62,7 @@ final class Cordons {
     }
 
     /// Adds a target. If it is drained already, it keeps its former primaries as well.
-    synchronized void add(String target, List<NodeId> primaries) throws IOException {
+    public synchronized void add(String target, List<NodeId> primaries) throws IOException {
         var former = new TreeSet<>(primaries);
         find(target).ifPresent(known -> former.addAll(known.primaries()));
         save(
@@ -70,7 +70,7 @@ final class Cordons {
                         .toList());
     }
 
-    synchronized void remove(String target) throws IOException {
+    public synchronized void remove(String target) throws IOException {
         save(others(target).toList());
     }
 

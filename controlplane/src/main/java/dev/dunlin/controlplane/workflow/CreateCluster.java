@@ -23,11 +23,11 @@ import java.util.stream.Stream;
 /// needs agreement.
 ///
 /// A lossless cluster gets its slots last, so that it accepts no write before it is lossless (ADR 53).
-final class CreateCluster {
+public final class CreateCluster {
     private CreateCluster() {}
 
     /// Plans the cluster, and chooses the roles of the nodes.
-    static Plan plan(List<NodeProbe> nodes, int replicas, Durability durability) throws Refused {
+    public static Plan plan(List<NodeProbe> nodes, int replicas, Durability durability) throws Refused {
         var places = new HashMap<HostPort, Place>();
         nodes.forEach(node -> places.put(node.address(), node.place()));
         try {
@@ -44,7 +44,7 @@ final class CreateCluster {
         }
     }
 
-    static Plan plan(
+    public static Plan plan(
             List<NodeProbe> nodes, PlacementPlanner.Placement placement, Durability durability)
             throws Refused {
         for (NodeProbe node : nodes) {
@@ -87,7 +87,7 @@ final class CreateCluster {
     }
 
     /// Plans what is left to do for these lossless shards, which have no slots yet. Each of `nodes` is a member or blank.
-    static Plan finish(
+    public static Plan finish(
             ClusterSnapshot snapshot,
             List<NodeProbe> nodes,
             List<PlacementPlanner.Shard> shards,

@@ -18,13 +18,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Plans to take the primaries off a node or a host, and to put them back.
-final class Drain {
+public final class Drain {
     private Drain() {}
 
     /// A primary hands over to a replica elsewhere. If it has none, its slots move to the other shards.
     ///
     /// @param drained the members that are drained already
-    static Plan plan(ClusterSnapshot snapshot, Target target, Set<NodeId> drained, int settleMs)
+    public static Plan plan(ClusterSnapshot snapshot, Target target, Set<NodeId> drained, int settleMs)
             throws Refused {
         Topology topology = snapshot.topology();
         var unavailable = new HashSet<>(drained);
@@ -149,7 +149,7 @@ final class Drain {
     }
 
     /// {@return the plan that removes the mark, and promotes the former primaries that are replicas now}
-    static Plan uncordon(ClusterSnapshot snapshot, Cordons.Cordon cordon, String name)
+    public static Plan uncordon(ClusterSnapshot snapshot, Cordons.Cordon cordon, String name)
             throws Refused {
         Topology topology = snapshot.topology();
         var steps = new ArrayList<Step>(List.of(new Step.Uncordon(cordon.target(), name)));

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /// Carries out the steps of lossless mode, and releases nodes from the records of lossless shards.
 ///
 /// Thread: that of the workflow.
-final class DurabilitySteps {
+public final class DurabilitySteps {
     private static final Logger LOG = LoggerFactory.getLogger(DurabilitySteps.class);
 
     /// A command that has had no effect is repeated after this time.
@@ -188,7 +188,7 @@ final class DurabilitySteps {
     /// Waits until neither end of a failed migration has an unfinished one. Until then the migration may still complete.
     ///
     /// @return whether it had to wait
-    static boolean awaitFinalOwners(StepContext context, Step.MigrateSlots step)
+    public static boolean awaitFinalOwners(StepContext context, Step.MigrateSlots step)
             throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         int[] polls = {0};
         context.await(

@@ -11,12 +11,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /// Makes a replica the primary of its shard.
-final class Failover {
+public final class Failover {
     private Failover() {}
 
     /// Plans a failover in the shard of `node`. If that is a replica, it is promoted; if it is a
     /// primary, its most advanced replica is.
-    static Plan plan(ClusterSnapshot snapshot, ClusterNode node, boolean force) throws Refused {
+    public static Plan plan(ClusterSnapshot snapshot, ClusterNode node, boolean force) throws Refused {
         Topology topology = snapshot.topology();
         ClusterNode replica = node.isPrimary() ? mostAdvanced(snapshot, node) : node;
         ClusterNode primary =

@@ -11,24 +11,24 @@ public record Failure(String code, String text, String stateNow, String nextComm
     private static final String ID = "WORKFLOW";
 
     /// {@return the failure with the workflow's id in its command}
-    Failure of(String workflowId) {
+    public Failure of(String workflowId) {
         return new Failure(code, text, stateNow, nextCommand.replace(ID, workflowId));
     }
 
     /// Thrown out of a step that cannot be carried out.
-    static final class StepFailed extends Exception {
+    public static final class StepFailed extends Exception {
         private final transient Failure failure;
 
-        StepFailed(String code, String text, String stateNow, String nextCommand) {
+        public StepFailed(String code, String text, String stateNow, String nextCommand) {
             super(text);
             this.failure = new Failure(code, text, stateNow, nextCommand);
         }
 
-        Failure failure() {
+        public Failure failure() {
             return failure;
         }
     }
 
     /// Thrown out of a step because the workflow was cancelled; the step has cleaned up.
-    static final class StepCancelled extends Exception {}
+    public static final class StepCancelled extends Exception {}
 }

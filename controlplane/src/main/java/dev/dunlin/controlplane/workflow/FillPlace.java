@@ -12,12 +12,12 @@ import java.util.List;
 ///
 /// None of these plans waits until the node has its data: that can take any amount of time, and
 /// nothing here depends on it.
-final class FillPlace {
+public final class FillPlace {
     private FillPlace() {}
 
     /// Plans to forget the members that were there before, and to let the blank node join in this
     /// role.
-    static Plan join(Topology topology, NodeProbe node, List<NodeId> gone, AddNode.Role role)
+    public static Plan join(Topology topology, NodeProbe node, List<NodeId> gone, AddNode.Role role)
             throws Refused {
         node.requireEmpty();
         var steps = new ArrayList<Step>();
@@ -37,7 +37,7 @@ final class FillPlace {
     }
 
     /// Plans to let the blank node serve the slots of `lost`, whose data is gone with all copies.
-    static Plan takeOver(Topology topology, NodeProbe node, ClusterNode lost) throws Refused {
+    public static Plan takeOver(Topology topology, NodeProbe node, ClusterNode lost) throws Refused {
         Step.Member owner = SlotChanges.departed(lost);
         var steps = new ArrayList<Step>();
         steps.add(new Step.JoinNodes(List.of(node.member()), peer(topology)));
@@ -55,7 +55,7 @@ final class FillPlace {
     }
 
     /// Plans to make a member a replica of another one.
-    static Plan attach(Topology topology, ClusterNode replica, ClusterNode primary) throws Refused {
+    public static Plan attach(Topology topology, ClusterNode replica, ClusterNode primary) throws Refused {
         return plan(
                 Plan.Kind.ADD_NODE,
                 topology,

@@ -21,7 +21,7 @@ import java.util.function.Function;
 
 /// How plans and journal records are written: as one line of JSON, with ids, addresses and slot
 /// sets in their usual text form.
-final class JournalCodec {
+public final class JournalCodec {
     private static final ObjectMapper MAPPER = mapper();
 
     private JournalCodec() {}
@@ -77,7 +77,7 @@ final class JournalCodec {
     }
 
     /// {@return the value as one line of JSON}
-    static String write(Object value) {
+    public static String write(Object value) {
         try {
             return MAPPER.writeValueAsString(value);
         } catch (JsonProcessingException e) {
@@ -88,7 +88,7 @@ final class JournalCodec {
     /// {@return the value that [#write] wrote}
     ///
     /// Throws [IOException] when the text is not such a value.
-    static <T> T read(String json, Class<T> type) throws IOException {
+    public static <T> T read(String json, Class<T> type) throws IOException {
         return MAPPER.readValue(json, type);
     }
 }

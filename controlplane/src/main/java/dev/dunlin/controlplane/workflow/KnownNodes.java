@@ -80,12 +80,12 @@ public final class KnownNodes {
     }
 
     /// {@return what asks many nodes at once}
-    Round round() {
+    public Round round() {
         return reader.round();
     }
 
     /// {@return the configuration of each of these nodes that answers}
-    Map<HostPort, NodeConfiguration> configurations(Collection<HostPort> nodes) {
+    public Map<HostPort, NodeConfiguration> configurations(Collection<HostPort> nodes) {
         return reader.configurations(nodes);
     }
 

@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /// Adapts the plans for nodes and slots to a cluster with lossless shards. In an async cluster it changes nothing.
-final class LosslessPlans {
+public final class LosslessPlans {
     private LosslessPlans() {}
 
     /// {@return the plan, with the steps that give joining nodes the durability of the cluster} A new shard that gets slots in the plan
     /// is left to [#moving].
-    static Plan joining(Plan plan, ClusterSnapshot snapshot, List<NodeProbe> nodes) throws Refused {
+    public static Plan joining(Plan plan, ClusterSnapshot snapshot, List<NodeProbe> nodes) throws Refused {
         if (!ShardDurability.anyHasRecord(snapshot)) {
             return plan;
         }
@@ -61,7 +61,7 @@ final class LosslessPlans {
     /// {@return the plan, in which a shard without slots is switched on before it gets those of a lossless shard}
     ///
     /// Throws [Refused] if slots would move between a lossless and an async shard, or to a shard that would refuse writes.
-    static Plan moving(Plan plan, ClusterSnapshot snapshot) throws Refused {
+    public static Plan moving(Plan plan, ClusterSnapshot snapshot) throws Refused {
         if (!ShardDurability.anyHasRecord(snapshot)) {
             return plan;
         }
@@ -102,7 +102,7 @@ final class LosslessPlans {
     }
 
     /// Throws [Refused] if a lossless shard cannot do without `node`.
-    static void requireDispensable(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
+    public static void requireDispensable(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
         if (!ShardDurability.anyHasRecord(snapshot)) {
             return;
         }
@@ -126,7 +126,7 @@ final class LosslessPlans {
     }
 
     /// Throws [Refused] if `node` may have the only copy of acknowledged writes.
-    static void requireNotOnlyCopy(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
+    public static void requireNotOnlyCopy(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
         ShardDurability shard = ShardDurability.of(snapshot, node);
         if (shard.isLossless()
                 && shard.hasSlots()

@@ -24,31 +24,31 @@ import java.util.regex.Pattern;
 ///
 /// @param replicas those that have not failed, as they were at the last snapshot
 /// @param lossless whether the shard is; then a replica that is not in sync cannot be promoted
-record MigrationTarget(HostPort primary, List<Replica> replicas, boolean lossless) {
+public record MigrationTarget(HostPort primary, List<Replica> replicas, boolean lossless) {
     /// A replica acknowledges once a second.
     private static final Pattern IN_SYNC = Pattern.compile("state=online,.*lag=[0-2](,|$)");
 
     private static final Pattern ADDRESS = Pattern.compile("ip=([^,]*),port=(\\d+),");
 
     /// @param linkUp whether it answered, and said that it is connected to its primary
-    record Replica(String name, long limitBytes, boolean linkUp) {}
+    public record Replica(String name, long limitBytes, boolean linkUp) {}
 
     /// The node of the shard that has the lowest limit, and what it would use.
-    record Demand(String node, long bytes, long limitBytes) {
-        boolean fits() {
+    public record Demand(String node, long bytes, long limitBytes) {
+        public boolean fits() {
             return NodeMemory.fits(bytes, limitBytes);
         }
 
-        boolean isTight() {
+        public boolean isTight() {
             return NodeMemory.isTight(bytes, limitBytes);
         }
 
-        String text() {
+        public String text() {
             return NodeMemory.comparison(node, bytes, limitBytes);
         }
     }
 
-    static MigrationTarget of(ClusterSnapshot snapshot, NodeId id, HostPort address) {
+    public static MigrationTarget of(ClusterSnapshot snapshot, NodeId id, HostPort address) {
         var replicas = new ArrayList<Replica>();
         for (ClusterNode node : snapshot.topology().replicasOf(id)) {
             if (node.isUsable()) {
@@ -71,7 +71,7 @@ record MigrationTarget(HostPort primary, List<Replica> replicas, boolean lossles
     }
 
     /// Throws unless all replicas are in sync. `info` is the primary's.
-    void requireReplicasInSync(Map<String, String> info) throws NodeException {
+    public void requireReplicasInSync(Map<String, String> info) throws NodeException {
         if (lossless) {
             return;
         }
@@ -108,7 +108,7 @@ record MigrationTarget(HostPort primary, List<Replica> replicas, boolean lossles
     }
 
     /// `memory` is the primary's.
-    Demand demand(NodeMemory memory, long incomingBytes) {
+    public Demand demand(NodeMemory memory, long incomingBytes) {
         var demand =
                 new Demand(
                         primary.toString(),
@@ -127,7 +127,7 @@ record MigrationTarget(HostPort primary, List<Replica> replicas, boolean lossles
     }
 
     /// {@return an estimate of the memory that these slots take at `source`}
-    static long measure(NodeClient client, HostPort source, SlotSet slots) throws NodeException {
+    public static long measure(NodeClient client, HostPort source, SlotSet slots) throws NodeException {
         try {
             return client.measureKeys(source, slots);
         } catch (NodeException e) {

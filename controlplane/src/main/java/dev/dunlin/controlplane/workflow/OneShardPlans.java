@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// What plans must consider in a cluster that has one shard, or grows from one.
-final class OneShardPlans {
+public final class OneShardPlans {
     private OneShardPlans() {}
 
     /// Throws [Refused] unless these nodes can fail over as one shard, or the caller accepts that two cannot.
-    static void requireVoters(NodeClient client, List<NodeProbe> nodes, boolean acceptNoFailover)
+    public static void requireVoters(NodeClient client, List<NodeProbe> nodes, boolean acceptNoFailover)
             throws Refused {
         if (nodes.size() == 2 && !acceptNoFailover) {
             throw new Refused(
@@ -55,7 +55,7 @@ final class OneShardPlans {
     }
 
     /// {@return what the plan does to the applications and the failover of a cluster with one or two shards}
-    static List<String> warnings(Plan plan, ClusterSnapshot snapshot) {
+    public static List<String> warnings(Plan plan, ClusterSnapshot snapshot) {
         var voting = new Voting(snapshot);
         var warnings = new ArrayList<String>();
         if (voting.owners().size() == 1 && !plan.moves().isEmpty()) {

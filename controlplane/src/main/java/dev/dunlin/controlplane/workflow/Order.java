@@ -12,7 +12,7 @@ public record Order(
         int slotsPerSecondMax,
         BackoffLimits backoff) {
     /// {@return an order that the control plane gives itself}
-    static Order own(String requestId, String reason, int slotsPerSecondMax) {
+    public static Order own(String requestId, String reason, int slotsPerSecondMax) {
         return new Order(
                 requestId, reason, "the control plane", slotsPerSecondMax, BackoffLimits.DEFAULT);
     }

@@ -91,12 +91,12 @@ public record Plan(
     }
 
     /// {@return the same plan with other steps, and so with another hash}
-    Plan withSteps(List<Step> changed) {
+    public Plan withSteps(List<Step> changed) {
         return of(kind, fingerprint, changed, shards, warnings, keysToMove)
                 .withLoad(metric, bytesToMove);
     }
 
-    Plan withWarnings(List<String> more) {
+    public Plan withWarnings(List<String> more) {
         return new Plan(
                 kind,
                 fingerprint,
@@ -109,12 +109,12 @@ public record Plan(
                 metric);
     }
 
-    Plan withKeys(long keys) {
+    public Plan withKeys(long keys) {
         return new Plan(
                 kind, fingerprint, steps, shards, warnings, keys, hash, bytesToMove, metric);
     }
 
-    Plan withLoad(@Nullable Metric balanced, long bytes) {
+    public Plan withLoad(@Nullable Metric balanced, long bytes) {
         return new Plan(
                 kind, fingerprint, steps, shards, warnings, keysToMove, hash, bytes, balanced);
     }
@@ -125,7 +125,7 @@ public record Plan(
     }
 
     /// {@return the node with this id if it joins in this plan}
-    Optional<Step.Member> joining(NodeId id) {
+    public Optional<Step.Member> joining(NodeId id) {
         return stepsOf(Step.JoinNodes.class).stream()
                 .flatMap(join -> join.nodes().stream())
                 .filter(node -> node.id().equals(id))

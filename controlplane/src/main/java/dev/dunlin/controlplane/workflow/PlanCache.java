@@ -10,7 +10,7 @@ import java.util.Optional;
 ///
 /// Thread: any.
 public final class PlanCache {
-    static final int PLANS_MAX = 64;
+    public static final int PLANS_MAX = 64;
 
     private final Map<String, Plan> plans =
             new LinkedHashMap<>() {

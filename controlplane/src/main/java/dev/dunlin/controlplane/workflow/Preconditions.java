@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A plan may be days older than its step. So [StepContext#await] asks this class before every attempt of every step. A step that has had
 /// its effect has no obstacle.
-final class Preconditions {
+public final class Preconditions {
     /// The cluster as it is now. It is read only for a step that has preconditions.
-    interface Cluster {
+    public interface Cluster {
         ClusterSnapshot snapshot() throws NodeException;
 
         /// {@return the node's `min-replicas-to-write`; 0 if it does not say}
@@ -28,7 +28,7 @@ final class Preconditions {
     private Preconditions() {}
 
     /// {@return why the step must not act now, or null}
-    static @Nullable String obstacle(Step step, Cluster cluster) throws NodeException {
+    public static @Nullable String obstacle(Step step, Cluster cluster) throws NodeException {
         return switch (step) {
             case Step.RestartNode restart -> toRestart(restart, cluster);
             case Step.Promote promote -> toPromote(promote, cluster.snapshot());
@@ -91,7 +91,7 @@ final class Preconditions {
     }
 
     /// {@return whether the replica takes over without its primary} If the primary has come back since the plan, it hands over instead.
-    static boolean isForced(Step.Promote step, ClusterSnapshot snapshot) {
+    public static boolean isForced(Step.Promote step, ClusterSnapshot snapshot) {
         ClusterNode primary = member(snapshot, step.primary());
         return step.force()
                 && (step.primaryAnswered()

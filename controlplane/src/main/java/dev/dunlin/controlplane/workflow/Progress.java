@@ -29,7 +29,7 @@ public record Progress(
     public record Eta(double seconds, double low, double high) {}
 
     /// {@return the progress of a workflow that has done `stepsDone` steps and is idle}
-    static Progress idle(int stepsDone, int stepsTotal, int slotsDone, int slotsTotal) {
+    public static Progress idle(int stepsDone, int stepsTotal, int slotsDone, int slotsTotal) {
         return new Progress(
                 stepsDone, stepsTotal, "", slotsDone, slotsTotal, 0, 0, 0, 0, null, "", null);
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// ones does not distort the estimate.
 ///
 /// Thread: that of the workflow. Readers get immutable [Progress] values.
-final class ProgressMeter {
+public final class ProgressMeter {
     /// Weight of the newest measurement.
     private static final double ALPHA = 0.05;
 
@@ -66,18 +66,18 @@ final class ProgressMeter {
     }
 
     /// Counts slots that turned out to have been moved already.
-    void slotsSkipped(int count) {
+    public void slotsSkipped(int count) {
         slotsDone = Math.min(slotsTotal, slotsDone + count);
         publish();
     }
 
-    void keysExpected(long count) {
+    public void keysExpected(long count) {
         keysTotal += count;
         publish();
     }
 
     /// Records a batch of keys, and how long it took.
-    void keysMoved(int count, long tookNs) {
+    public void keysMoved(int count, long tookNs) {
         keysDone += count;
         keysTotal = Math.max(keysTotal, keysDone);
         nsPerKey = average(nsPerKey, (double) tookNs / count);
@@ -87,7 +87,7 @@ final class ProgressMeter {
 
     /// Records a slot that has arrived with `keys` keys. It took `tookNs` in all, and `keysNs` of
     /// that for the keys.
-    void slotMoved(int keys, long tookNs, long keysNs) {
+    public void slotMoved(int keys, long tookNs, long keysNs) {
         slotsDone = Math.min(slotsTotal, slotsDone + 1);
         double overhead = Math.max(0, tookNs - keysNs);
         slotDeviation = average(slotDeviation, Math.abs(overhead - nsPerSlot));
@@ -100,7 +100,7 @@ final class ProgressMeter {
     }
 
     /// Records the workflow's rate limit, 0 for none.
-    void limited(int limit) {
+    public void limited(int limit) {
         slotsPerSecondMax = limit;
     }
 
@@ -111,7 +111,7 @@ final class ProgressMeter {
     }
 
     /// Records why nothing is moving.
-    void stalled(String reason) {
+    public void stalled(String reason) {
         stallReason = reason;
         publish();
     }

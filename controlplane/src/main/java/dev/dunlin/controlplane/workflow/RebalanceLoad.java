@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /// Gives each primary its share of a measured load.
-final class RebalanceLoad {
+public final class RebalanceLoad {
     /// With fewer commands in the window, the differences between slots are chance.
     private static final int COMMANDS_MIN = 1000;
 
@@ -38,7 +38,7 @@ final class RebalanceLoad {
     private final List<String> warnings = new ArrayList<>();
     private double commandsPerSecond;
 
-    RebalanceLoad(ClusterSnapshot snapshot, Metric metric, List<ShardUsage> usage) throws Refused {
+    public RebalanceLoad(ClusterSnapshot snapshot, Metric metric, List<ShardUsage> usage) throws Refused {
         this.snapshot = snapshot;
         this.metric = metric;
         for (ShardUsage shard : usage) {
@@ -61,7 +61,7 @@ final class RebalanceLoad {
 
     /// @param threshold nothing moves unless the busiest shard gains this part of its share
     /// @param windowSeconds how long the load was measured
-    Plan plan(List<ShardSlots> shards, Set<NodeId> drained, double threshold, double windowSeconds)
+    public Plan plan(List<ShardSlots> shards, Set<NodeId> drained, double threshold, double windowSeconds)
             throws Refused {
         List<Double> before =
                 shards.stream().map(shard -> LoadPlanner.load(shard.slots(), loads)).toList();

@@ -16,10 +16,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Gives each primary its share of the slots.
-final class RebalanceSlots {
+public final class RebalanceSlots {
     private RebalanceSlots() {}
 
-    static Plan plan(
+    public static Plan plan(
             Topology topology, Map<NodeId, Double> weights, double threshold, boolean skipEmpty)
             throws Refused {
         requireSettled(topology);
@@ -27,7 +27,7 @@ final class RebalanceSlots {
     }
 
     /// Refuses while slots are open, or an owner of slots is down.
-    static void requireSettled(Topology topology) throws Refused {
+    public static void requireSettled(Topology topology) throws Refused {
         SlotChanges.requireNoOpenSlots(topology);
         for (ClusterNode node : topology.primaries()) {
             if (!node.slots().isEmpty()) {
@@ -51,14 +51,14 @@ final class RebalanceSlots {
     }
 
     /// {@return the weight 0 for each drained primary without slots, so that it gets none}
-    static Map<NodeId, Double> withoutDrained(Topology topology, Set<NodeId> drained) {
+    public static Map<NodeId, Double> withoutDrained(Topology topology, Set<NodeId> drained) {
         return topology.primaries().stream()
                 .filter(node -> node.slots().isEmpty() && drained.contains(node.id()))
                 .collect(Collectors.toMap(ClusterNode::id, _ -> 0.0));
     }
 
     /// Plans to give a slot a shard of its own: one without slots if there is one, or else its present shard.
-    static Plan isolate(Topology topology, int slot, Set<NodeId> drained) throws Refused {
+    public static Plan isolate(Topology topology, int slot, Set<NodeId> drained) throws Refused {
         requireSettled(topology);
         ClusterNode owner =
                 topology.ownerOf(slot)
@@ -119,7 +119,7 @@ final class RebalanceSlots {
     }
 
     /// All primaries with slots take part, and those without only if they are up and `skipEmpty` is false.
-    static List<ShardSlots> takingPart(
+    public static List<ShardSlots> takingPart(
             Topology topology, Map<NodeId, Double> weights, boolean skipEmpty) {
         return SlotChanges.shards(topology, weights).stream()
                 .filter(shard ->

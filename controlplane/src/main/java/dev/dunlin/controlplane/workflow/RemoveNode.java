@@ -14,14 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Empties a node, gives its replicas another primary, and lets everybody forget it.
-final class RemoveNode {
+public final class RemoveNode {
     /// How many other primaries have to be there to take the slots.
     private static final int PRIMARIES_WITH_SLOTS_MIN = 1;
 
     private RemoveNode() {}
 
     /// Plans to let `node` leave.
-    static Plan plan(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
+    public static Plan plan(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
         Topology topology = snapshot.topology();
         boolean answers = snapshot.answerOf(node).isPresent();
         var steps = new ArrayList<Step>();

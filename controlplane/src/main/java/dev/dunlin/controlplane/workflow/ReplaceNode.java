@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Optional;
 
 /// Plans to let an empty node take the role of a member. The new node has all data before the old one leaves.
-final class ReplaceNode {
+public final class ReplaceNode {
     private ReplaceNode() {}
 
-    static Plan plan(ClusterSnapshot snapshot, ClusterNode old, NodeProbe fresh, int settleMs)
+    public static Plan plan(ClusterSnapshot snapshot, ClusterNode old, NodeProbe fresh, int settleMs)
             throws Refused {
         Topology topology = snapshot.topology();
         fresh.requireNew(topology);

@@ -15,18 +15,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Plans the migration of a number of slots, or of exactly these slots, to one shard.
-final class Reshard {
+public final class Reshard {
     private Reshard() {}
 
     /// What to migrate.
-    sealed interface Amount {
+    public sealed interface Amount {
         record Count(int slots) implements Amount {}
 
         record Exactly(SlotSet slots) implements Amount {}
     }
 
     /// Plans the migration from `sources`, or from every other primary when there are none.
-    static Plan plan(
+    public static Plan plan(
             Topology topology, List<ClusterNode> sources, ClusterNode target, Amount amount)
             throws Refused {
         SlotChanges.requirePrimary(target);

@@ -28,7 +28,7 @@ public record RetryPolicy(
 
     /// {@return after how many interrupted atomic migrations in a row the slots move key by key}
     /// The nodes may be unable to connect as replicas do, while MIGRATE works.
-    int interruptionsMax() {
+    public int interruptionsMax() {
         return Math.max(1, attemptsMax / 3);
     }
 

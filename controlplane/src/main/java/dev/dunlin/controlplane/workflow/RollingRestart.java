@@ -27,14 +27,14 @@ public final class RollingRestart {
     /// @param acceptChanges whether a node may come back without its users or its append-only file
     public record Options(int settleMs, boolean allowDowntime, boolean acceptChanges) {}
 
-    static final String REPLICAS_MIN = "min-replicas-to-write";
+    public static final String REPLICAS_MIN = "min-replicas-to-write";
 
     private final ClusterSnapshot snapshot;
     private final Map<HostPort, NodeConfiguration> configurations;
     private final Options options;
     private final List<String> warnings = new ArrayList<>();
 
-    RollingRestart(
+    public RollingRestart(
             ClusterSnapshot snapshot,
             Map<HostPort, NodeConfiguration> configurations,
             Options options) {
@@ -53,7 +53,7 @@ public final class RollingRestart {
     }
 
     /// {@return why this node is not fully in service, or null}
-    static @Nullable String problem(ClusterSnapshot snapshot, ClusterNode node) {
+    public static @Nullable String problem(ClusterSnapshot snapshot, ClusterNode node) {
         String own = ownProblem(snapshot, node);
         return own != null ? own : disagreement(snapshot);
     }
@@ -78,7 +78,7 @@ public final class RollingRestart {
                 : null;
     }
 
-    Plan plan(List<ClusterNode> nodes, Set<NodeId> drained) throws Refused {
+    public Plan plan(List<ClusterNode> nodes, Set<NodeId> drained) throws Refused {
         String problem = problem(snapshot);
         if (problem != null) {
             throw new Refused(
@@ -143,7 +143,7 @@ public final class RollingRestart {
     }
 
     /// {@return the value of [#REPLICAS_MIN] as a number; 0 if it is none}
-    static int replicasMin(String value) {
+    public static int replicasMin(String value) {
         return value.matches("\\d{1,9}") ? Integer.parseInt(value) : 0;
     }
 

@@ -51,7 +51,7 @@ public final class Scale {
     private final List<ClusterNode> leavingPrimaries = new ArrayList<>();
     private final List<ClusterNode> leavingReplicas = new ArrayList<>();
 
-    Scale(ClusterSnapshot snapshot, Size size, Set<NodeId> drained) throws Refused {
+    public Scale(ClusterSnapshot snapshot, Size size, Set<NodeId> drained) throws Refused {
         this.snapshot = snapshot;
         this.topology = snapshot.topology();
         this.drained = drained;
@@ -127,7 +127,7 @@ public final class Scale {
     }
 
     /// {@return the value of `cluster-voters` that a cluster with one or two shards needs at its new size; empty if it has that}
-    Optional<String> newVoters() {
+    public Optional<String> newVoters() {
         var voting = new Voting(snapshot);
         boolean all =
                 sizes.size() < PlacementPlanner.PRIMARIES_MIN && nodesAfter() >= Voting.VOTERS_MIN;
@@ -180,11 +180,11 @@ public final class Scale {
     }
 
     /// {@return how many empty nodes the plan needs}
-    int nodesNeeded() {
+    public int nodesNeeded() {
         return nodesAfter() - staying.stream().mapToInt(List::size).sum();
     }
 
-    Plan plan(List<NodeProbe> fresh, int settleMs) throws Refused {
+    public Plan plan(List<NodeProbe> fresh, int settleMs) throws Refused {
         if (fresh.size() != nodesNeeded()) {
             throw new Refused(
                     Refused.Code.INVALID,

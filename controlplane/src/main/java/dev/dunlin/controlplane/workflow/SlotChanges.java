@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Turns the planner's migrations into steps, and into the table people see.
-final class SlotChanges {
+public final class SlotChanges {
     private SlotChanges() {}
 
     /// {@return the primaries as the planner wants them; weight 1 where `weights` names none}
@@ -73,7 +73,7 @@ final class SlotChanges {
     }
 
     /// Refuses unless the primary is up, so that slots can be taken from it or given to it.
-    static ClusterNode requirePrimary(ClusterNode node) throws Refused {
+    public static ClusterNode requirePrimary(ClusterNode node) throws Refused {
         if (!node.isPrimary()) {
             throw new Refused(
                     Refused.Code.PRECONDITION,

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 /// that is being migrated serves clients all the time through ASK.
 ///
 /// Thread: that of the workflow.
-final class SlotMigration {
+public final class SlotMigration {
     private static final Logger LOG = LoggerFactory.getLogger(SlotMigration.class);
 
     /// This long because of single huge values: waiting for one is better than sending it again.
@@ -74,7 +74,7 @@ final class SlotMigration {
     /// Whether one of the two shards is lossless, according to the latest [#refresh].
     private boolean lossless;
 
-    SlotMigration(StepContext context, Step.MigrateSlots step) {
+    public SlotMigration(StepContext context, Step.MigrateSlots step) {
         this.context = context;
         this.step = step;
         this.source = placeholder(step.source().primary());
@@ -97,7 +97,7 @@ final class SlotMigration {
         NOTHING
     }
 
-    void run() throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+    public void run() throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
         Sorted slots = sort();
         context.meter().slotsSkipped(slots.done.count());
         SlotSet pending = slots.pending();

@@ -13,10 +13,10 @@ import java.util.Objects;
 import java.util.Set;
 
 /// Plans to let shards exchange replicas, so that the copies of each are in different zones and on different hosts.
-final class SpreadReplicas {
+public final class SpreadReplicas {
     private SpreadReplicas() {}
 
-    static Plan plan(ClusterSnapshot snapshot) throws Refused {
+    public static Plan plan(ClusterSnapshot snapshot) throws Refused {
         Topology topology = snapshot.topology();
         String problem = RollingRestart.problem(snapshot);
         if (problem != null) {

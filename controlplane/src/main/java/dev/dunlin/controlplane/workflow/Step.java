@@ -284,7 +284,7 @@ public sealed interface Step {
         }
 
         /// {@return the same step for a long workflow, during which other items may change}
-        StoreConfiguration followingOthers() {
+        public StoreConfiguration followingOthers() {
             return new StoreConfiguration(
                     version, digest, previousDigest, unstoredDigest, kinds, changes, true);
         }
@@ -349,7 +349,7 @@ public sealed interface Step {
     /// Sets `cluster-allow-replica-migration`. With `yes`, the nodes of a shard that loses its last slot become replicas of the slot's new owner.
     record AllowReplicaMigration(List<Member> nodes, boolean allowed) implements Step {
         /// The directive.
-        static final String NAME = "cluster-allow-replica-migration";
+        public static final String NAME = "cluster-allow-replica-migration";
 
         /// Copies the list.
         public AllowReplicaMigration {

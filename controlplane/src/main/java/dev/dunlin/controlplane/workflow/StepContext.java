@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param slotsPerSecondMax the limit of the moves as it is now, 0 for none
 /// @param paused whether an operator has paused the workflow
 /// @param step the one that runs; null between steps
-record StepContext(
+public record StepContext(
         NodeClient client,
         KnownNodes known,
         WorkflowStore store,
@@ -33,7 +33,7 @@ record StepContext(
         BooleanSupplier paused,
         @Nullable Step step)
         implements Preconditions.Cluster {
-    StepContext(
+    public StepContext(
             NodeClient client,
             KnownNodes known,
             WorkflowStore store,
@@ -100,19 +100,19 @@ record StepContext(
                         .string());
     }
 
-    boolean isCancelled() {
+    public boolean isCancelled() {
         return cancelled.getCount() == 0;
     }
 
     /// Throws [Failure.StepCancelled] when the workflow was cancelled.
-    void stopIfCancelled() throws Failure.StepCancelled {
+    public void stopIfCancelled() throws Failure.StepCancelled {
         if (isCancelled()) {
             throw new Failure.StepCancelled();
         }
     }
 
     /// Waits for as long as the workflow is paused, and throws if it is cancelled. Call it only where no slot is open.
-    void awaitResumed() throws Failure.StepCancelled, InterruptedException {
+    public void awaitResumed() throws Failure.StepCancelled, InterruptedException {
         if (paused.getAsBoolean()) {
             meter.stalled("paused");
             while (paused.getAsBoolean()) {
@@ -123,7 +123,7 @@ record StepContext(
         stopIfCancelled();
     }
 
-    void pause(Duration duration) throws InterruptedException {
+    public void pause(Duration duration) throws InterruptedException {
         pacer.pause(duration, cancelled);
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedException();

@@ -11,21 +11,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Plans to switch every shard to lossless or async mode, or to change `min-copies`.
-final class SwitchDurability {
+public final class SwitchDurability {
     /// A lossless shard stores its record on this many nodes.
-    static final int KEEPERS = 3;
+    public static final int KEEPERS = 3;
 
     private static final String WEAKENS = "this weakens durability: ";
 
     private SwitchDurability() {}
 
     /// `copiesMin` is 0 to keep the present value, which is 1 in an async cluster.
-    static Plan toLossless(ClusterSnapshot snapshot, int copiesMin, Strength asked) throws Refused {
+    public static Plan toLossless(ClusterSnapshot snapshot, int copiesMin, Strength asked) throws Refused {
         return toLossless(snapshot, ShardDurability.all(snapshot), copiesMin, asked);
     }
 
     /// Leaves out the async shards with a node that does not answer, unless no other shard needs a change. The nodes keep their strength.
-    static Plan whereComplete(ClusterSnapshot snapshot, int copiesMin) throws Refused {
+    public static Plan whereComplete(ClusterSnapshot snapshot, int copiesMin) throws Refused {
         List<ShardDurability> complete =
                 ShardDurability.all(snapshot).stream()
                         .filter(shard ->
@@ -109,7 +109,7 @@ final class SwitchDurability {
         return plan(topology, steps, warnings);
     }
 
-    static Plan toAsync(ClusterSnapshot snapshot) throws Refused {
+    public static Plan toAsync(ClusterSnapshot snapshot) throws Refused {
         var steps = new ArrayList<Step>();
         if (ShardDurability.anyHasRecord(snapshot)) {
             for (ShardDurability shard : ShardDurability.all(snapshot)) {

@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 ///
 /// @param key the node's id, or the host
 /// @param name for people
-record Target(String key, String name, List<ClusterNode> nodes) {
+public record Target(String key, String name, List<ClusterNode> nodes) {
     /// A host takes precedence over a node of the same name.
-    static Target of(ClusterSnapshot snapshot, String text) throws Refused {
+    public static Target of(ClusterSnapshot snapshot, String text) throws Refused {
         List<ClusterNode> onHost =
                 snapshot.topology().nodes().stream()
                         .filter(node -> Cordons.isOnHost(snapshot, node, text))

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 
 /// Moves the slots that a workflow has moved back to their shards.
-final class Undo {
+public final class Undo {
     private Undo() {}
 
     /// Slots that the workflow never moved, or that have moved on since, stay where they are.
-    static Plan plan(Topology topology, Workflow.Status workflow) throws Refused {
+    public static Plan plan(Topology topology, Workflow.Status workflow) throws Refused {
         if (workflow.plan().moves().isEmpty()) {
             throw new Refused(
                     Refused.Code.PRECONDITION,

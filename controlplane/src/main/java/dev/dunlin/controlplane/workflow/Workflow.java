@@ -75,7 +75,7 @@ public final class Workflow {
     private Status status;
     private CountDownLatch cancelled = new CountDownLatch(1);
 
-    Workflow(String id, Plan plan, Order order, long createdMs) {
+    public Workflow(String id, Plan plan, Order order, long createdMs) {
         status =
                 new Status(
                         id,
@@ -113,11 +113,11 @@ public final class Workflow {
     }
 
     /// {@return the latch that opens when the workflow is to stop}
-    synchronized CountDownLatch cancelled() {
+    public synchronized CountDownLatch cancelled() {
         return cancelled;
     }
 
-    synchronized void moveTo(State next, @Nullable Failure failure, long nowMs) {
+    public synchronized void moveTo(State next, @Nullable Failure failure, long nowMs) {
         if (!status.state.mayBecome(next)) {
             throw new IllegalStateException(
                     "workflow " + status.id + " cannot go from " + status.state + " to " + next);
@@ -130,15 +130,15 @@ public final class Workflow {
         set(next, next.ended() ? nowMs : 0, status.stepsDone, status.progress, failure);
     }
 
-    synchronized void stepDone(int stepsDone) {
+    public synchronized void stepDone(int stepsDone) {
         set(status.state, status.endedMs, stepsDone, status.progress, status.failure);
     }
 
-    synchronized void limit(int slotsPerSecondMax) {
+    public synchronized void limit(int slotsPerSecondMax) {
         throttle(slotsPerSecondMax, status.paused);
     }
 
-    synchronized void pause(boolean paused) {
+    public synchronized void pause(boolean paused) {
         throttle(status.slotsPerSecondMax, paused);
     }
 
@@ -160,7 +160,7 @@ public final class Workflow {
         notifyAll();
     }
 
-    synchronized void progress(Progress progress) {
+    public synchronized void progress(Progress progress) {
         set(status.state, status.endedMs, status.stepsDone, progress, status.failure);
     }
 

@@ -259,7 +259,7 @@ public final class WorkflowRunner implements AutoCloseable {
         return workflow;
     }
 
-    synchronized Workflow require(String id) throws Refused {
+    public synchronized Workflow require(String id) throws Refused {
         Workflow workflow = workflows.get(id);
         if (workflow == null) {
             throw new Refused(
@@ -272,13 +272,13 @@ public final class WorkflowRunner implements AutoCloseable {
 
     /// Throws [Refused] while a workflow is running: the next change has to be planned for the
     /// cluster that this one leaves.
-    synchronized void requireIdle() throws Refused {
+    public synchronized void requireIdle() throws Refused {
         requireNone(running());
     }
 
     /// Throws [Refused] unless a plan of this kind may start now. The stored configuration does not depend on the layout, and a user must
     /// be revocable at any time. So its changes wait only for each other.
-    synchronized void requireRoomFor(Plan.Kind kind) throws Refused {
+    public synchronized void requireRoomFor(Plan.Kind kind) throws Refused {
         requireNone(
                 running().stream()
                         .filter(other ->
@@ -449,11 +449,11 @@ public final class WorkflowRunner implements AutoCloseable {
         }
     }
 
-    Pacer pacer() {
+    public Pacer pacer() {
         return pacer;
     }
 
-    WorkflowStore store() {
+    public WorkflowStore store() {
         return store;
     }
 }

@@ -45,7 +45,7 @@ public final class WorkflowStore implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(WorkflowStore.class);
 
     /// How many ended workflows are kept; the oldest are deleted first.
-    static final int ENDED_MAX = 500;
+    public static final int ENDED_MAX = 500;
 
     private static final String PREFIX = "wf-";
     private static final String SUFFIX = ".journal";
@@ -86,7 +86,7 @@ public final class WorkflowStore implements Closeable {
                 @Nullable String caller,
                 @Nullable BackoffLimits backoff)
                 implements Entry {
-            Order order() {
+            public Order order() {
                 return new Order(
                         requestId,
                         reason,
@@ -117,7 +117,7 @@ public final class WorkflowStore implements Closeable {
         this(directory, () -> {}, () -> {});
     }
 
-    WorkflowStore(Path directory, Runnable beforeAppend, Runnable afterAppend) throws IOException {
+    public WorkflowStore(Path directory, Runnable beforeAppend, Runnable afterAppend) throws IOException {
         this.directory = directory;
         this.beforeAppend = beforeAppend;
         this.afterAppend = afterAppend;
@@ -133,12 +133,12 @@ public final class WorkflowStore implements Closeable {
     }
 
     /// {@return the versions of the stored configuration that steps refer to}
-    ConfigurationFiles configurations() {
+    public ConfigurationFiles configurations() {
         return configurations;
     }
 
     /// {@return what steps have marked as drained}
-    Cordons cordons() {
+    public Cordons cordons() {
         return cordons;
     }
 
@@ -172,12 +172,12 @@ public final class WorkflowStore implements Closeable {
     }
 
     /// {@return the id of the `number`-th workflow}
-    static String id(long number) {
+    public static String id(long number) {
         return PREFIX + String.format(Locale.ROOT, "%06d", number);
     }
 
     /// {@return the number in an id}
-    static long number(String id) {
+    public static long number(String id) {
         try {
             return Long.parseLong(id.substring(PREFIX.length()));
         } catch (NumberFormatException | IndexOutOfBoundsException _) {
@@ -233,7 +233,7 @@ public final class WorkflowStore implements Closeable {
     }
 
     /// Deletes the journal of a workflow that has ended.
-    void delete(String id) throws IOException {
+    public void delete(String id) throws IOException {
         Files.deleteIfExists(directory.resolve(id + SUFFIX));
     }
 
