@@ -2,7 +2,7 @@
 package dev.dunlin.cli;
 
 import dev.dunlin.cli.command.Commands;
-import dev.dunlin.cli.command.Session;
+import dev.dunlin.cli.command.session.Session;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

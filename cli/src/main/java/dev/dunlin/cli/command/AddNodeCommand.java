@@ -3,6 +3,13 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.options.ChangeOptions;
+import dev.dunlin.cli.command.options.CommonOptions;
+import dev.dunlin.cli.command.options.MigrationOptions;
+import dev.dunlin.cli.command.options.NodeOptions;
+import dev.dunlin.cli.command.session.ChangeFlow;
+import dev.dunlin.cli.command.session.LocalNodes;
+import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.controlplane.v1.AddNodeRequest;
 import dev.dunlin.controlplane.v1.Plan;
 import java.util.List;

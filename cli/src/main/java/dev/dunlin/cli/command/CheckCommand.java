@@ -3,6 +3,10 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.options.CommonOptions;
+import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.command.view.DurabilityView;
+import dev.dunlin.cli.command.view.StatusView;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Health;
 import dev.dunlin.controlplane.v1.ListNodesRequest;

@@ -3,6 +3,7 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.session.Session;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

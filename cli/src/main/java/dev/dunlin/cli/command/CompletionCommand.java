@@ -2,6 +2,7 @@
 package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.output.CompletionScript;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

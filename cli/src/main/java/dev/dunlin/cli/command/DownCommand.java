@@ -3,6 +3,8 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.options.LocalOptions;
+import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.local.ClusterDirectory;
 import dev.dunlin.cli.local.LocalCluster;
 import dev.dunlin.cli.local.NodeLauncher;

@@ -4,6 +4,8 @@ package dev.dunlin.cli.command;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.options.CommonOptions;
+import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.output.Document;
 import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.Event;

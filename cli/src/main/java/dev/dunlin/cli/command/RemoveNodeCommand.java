@@ -3,6 +3,12 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.options.ChangeOptions;
+import dev.dunlin.cli.command.options.CommonOptions;
+import dev.dunlin.cli.command.options.MigrationOptions;
+import dev.dunlin.cli.command.session.ChangeFlow;
+import dev.dunlin.cli.command.session.LocalNodes;
+import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.local.ManagedProcess;
 import dev.dunlin.cli.output.Words;
 import dev.dunlin.controlplane.v1.ListNodesRequest;

@@ -3,6 +3,13 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.options.ChangeOptions;
+import dev.dunlin.cli.command.options.CommonOptions;
+import dev.dunlin.cli.command.options.NodeOptions;
+import dev.dunlin.cli.command.options.SettleOptions;
+import dev.dunlin.cli.command.session.ChangeFlow;
+import dev.dunlin.cli.command.session.LocalNodes;
+import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.controlplane.v1.ReplaceNodeRequest;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -3,6 +3,9 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.options.CommonOptions;
+import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.command.view.LoadView;
 import dev.dunlin.cli.output.OutputFormat;
 import dev.dunlin.controlplane.v1.ClusterLoad;
 import dev.dunlin.controlplane.v1.GetLoadRequest;

@@ -3,6 +3,10 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.options.ChangeOptions;
+import dev.dunlin.cli.command.options.CommonOptions;
+import dev.dunlin.cli.command.session.ChangeFlow;
+import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.controlplane.v1.UncordonRequest;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -3,6 +3,10 @@ package dev.dunlin.cli.command;
 
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.options.CommonOptions;
+import dev.dunlin.cli.command.options.MigrationOptions;
+import dev.dunlin.cli.command.session.ChangeFlow;
+import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.controlplane.v1.ProposePlanRequest;
 import dev.dunlin.controlplane.v1.UndoGoal;
 import java.util.concurrent.Callable;

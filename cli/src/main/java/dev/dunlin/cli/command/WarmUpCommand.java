@@ -4,6 +4,7 @@ package dev.dunlin.cli.command;
 import dev.dunlin.cli.Environment;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.local.ClusterDirectory;
 import dev.dunlin.cli.local.ClusterState;
 import dev.dunlin.cli.local.ManagedProcess;

@@ -2,7 +2,7 @@
 /// The subcommands of clusterctl, one class each.
 ///
 /// Read [Commands] first, which puts them together; then [StatusCommand], which only reads; then
-/// [ChangeFlow], which every command that changes a cluster uses.
+/// [dev.dunlin.cli.command.session.ChangeFlow], which every command that changes a cluster uses.
 @NullMarked
 package dev.dunlin.cli.command;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.cli.Cli;
 import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.view.DurabilityView;
 import dev.dunlin.cli.local.ClusterDirectory;
 import dev.dunlin.cli.local.LocalCluster;
 import dev.dunlin.cli.output.Document;

@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.engine.failover.FailureDetection;
+import dev.dunlin.clusterbus.engine.failover.ManualFailover;
+import dev.dunlin.clusterbus.engine.membership.Blacklist;
+import dev.dunlin.clusterbus.engine.membership.Heartbeats;
+import dev.dunlin.clusterbus.engine.membership.Membership;
+import dev.dunlin.clusterbus.engine.membership.NumericAddress;
+import dev.dunlin.clusterbus.engine.membership.Roles;
+import dev.dunlin.clusterbus.engine.slots.Epochs;
+import dev.dunlin.clusterbus.engine.state.Core;
+import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;

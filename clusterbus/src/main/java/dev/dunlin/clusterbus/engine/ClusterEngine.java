@@ -1,6 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.engine.failover.FailoverElection;
+import dev.dunlin.clusterbus.engine.failover.FailureDetection;
+import dev.dunlin.clusterbus.engine.failover.LeaseGrants;
+import dev.dunlin.clusterbus.engine.failover.ManualFailover;
+import dev.dunlin.clusterbus.engine.failover.Recovery;
+import dev.dunlin.clusterbus.engine.failover.Voting;
+import dev.dunlin.clusterbus.engine.failover.WriteLease;
+import dev.dunlin.clusterbus.engine.lossless.LosslessMode;
+import dev.dunlin.clusterbus.engine.lossless.LosslessRefusals;
+import dev.dunlin.clusterbus.engine.membership.Blacklist;
+import dev.dunlin.clusterbus.engine.membership.GossipRules;
+import dev.dunlin.clusterbus.engine.membership.HeaderComposer;
+import dev.dunlin.clusterbus.engine.membership.Heartbeats;
+import dev.dunlin.clusterbus.engine.membership.Links;
+import dev.dunlin.clusterbus.engine.membership.Lookups;
+import dev.dunlin.clusterbus.engine.membership.Membership;
+import dev.dunlin.clusterbus.engine.membership.Publisher;
+import dev.dunlin.clusterbus.engine.membership.ReplicaMigration;
+import dev.dunlin.clusterbus.engine.membership.Roles;
+import dev.dunlin.clusterbus.engine.slots.Epochs;
+import dev.dunlin.clusterbus.engine.slots.SlotCommands;
+import dev.dunlin.clusterbus.engine.slots.SlotOwnership;
+import dev.dunlin.clusterbus.engine.slots.StrayKeys;
+import dev.dunlin.clusterbus.engine.slots.UnfinishedImports;
+import dev.dunlin.clusterbus.engine.state.ClusterState;
+import dev.dunlin.clusterbus.engine.state.Core;
+import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeId;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param leaseMs how long an answered ping of a primary lets it serve, 0 for a third of the node
 ///     timeout; all nodes of a cluster must agree on it
 /// @param fastFailover whether a dead process may count as failed before a node timeout has passed;
-///     see [FailureDetection]
+///     see [dev.dunlin.clusterbus.engine.failover.FailureDetection]
 /// @param voterSet `cluster-voters`
 /// @param replicaValidityFactor 0 lets a replica with data of any age fail over
 /// @param replicaPingPeriodSeconds `repl-ping-replica-period`

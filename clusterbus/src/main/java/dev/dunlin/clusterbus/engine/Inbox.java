@@ -1,6 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.engine.failover.FailoverElection;
+import dev.dunlin.clusterbus.engine.failover.FailureDetection;
+import dev.dunlin.clusterbus.engine.failover.LeaseGrants;
+import dev.dunlin.clusterbus.engine.failover.ManualFailover;
+import dev.dunlin.clusterbus.engine.failover.Voting;
+import dev.dunlin.clusterbus.engine.failover.WriteLease;
+import dev.dunlin.clusterbus.engine.lossless.RecordExchange;
+import dev.dunlin.clusterbus.engine.membership.GossipRules;
+import dev.dunlin.clusterbus.engine.membership.Heartbeats;
+import dev.dunlin.clusterbus.engine.membership.Links;
+import dev.dunlin.clusterbus.engine.membership.Lookups;
+import dev.dunlin.clusterbus.engine.membership.Membership;
+import dev.dunlin.clusterbus.engine.membership.Roles;
+import dev.dunlin.clusterbus.engine.slots.Epochs;
+import dev.dunlin.clusterbus.engine.slots.SlotOwnership;
+import dev.dunlin.clusterbus.engine.state.Core;
+import dev.dunlin.clusterbus.engine.state.Link;
+import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.wire.BusHeader;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.clusterbus.engine.state.ClusterTable;
+import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.NodeFlags;

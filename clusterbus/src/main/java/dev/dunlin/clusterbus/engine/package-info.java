@@ -6,9 +6,8 @@
 /// Each file states one rule. The rules are those of the Redis cluster specification; where Valkey
 /// 8 improves on them in a compatible way, Dunlin follows Valkey.
 ///
-/// Read [ClusterEngine] first, which passes each event to its rules; then [WriteLease], which stops
-/// a primary that has lost the majority; then [FailoverElection], which replaces it. These two
-/// classes and [FailureDetection] have rules that neither Redis nor Valkey has.
+/// Read [ClusterEngine] first, which passes each [Event] to its rules; then [Inbox], which does so for the parts of a message. The rules
+/// are in `membership`, `failover`, `slots` and `lossless`, which contains a Paxos. They share `state`. Only this package uses those five.
 @NullMarked
 package dev.dunlin.clusterbus.engine;
 

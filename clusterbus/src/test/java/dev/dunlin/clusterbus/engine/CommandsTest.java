@@ -3,6 +3,7 @@ package dev.dunlin.clusterbus.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.clusterbus.engine.membership.NumericAddress;
 import dev.dunlin.clusterbus.model.SlotRange;
 import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.List;

@@ -3,7 +3,8 @@ package dev.dunlin.clusterbus.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.engine.SlotOwnership.Claim;
+import dev.dunlin.clusterbus.engine.slots.SlotOwnership;
+import dev.dunlin.clusterbus.engine.slots.SlotOwnership.Claim;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.Update;

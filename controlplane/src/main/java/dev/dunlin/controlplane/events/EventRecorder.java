@@ -2,9 +2,9 @@
 package dev.dunlin.controlplane.events;
 
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.workflow.Order;
-import dev.dunlin.controlplane.workflow.Plan;
-import dev.dunlin.controlplane.workflow.Workflow;
+import dev.dunlin.controlplane.workflow.journal.Order;
+import dev.dunlin.controlplane.workflow.journal.Workflow;
+import dev.dunlin.controlplane.workflow.plan.Plan;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;

@@ -4,7 +4,7 @@ package dev.dunlin.controlplane.grpc;
 import dev.dunlin.controlplane.access.AccessRules;
 import dev.dunlin.controlplane.access.Caller;
 import dev.dunlin.controlplane.access.Role;
-import dev.dunlin.controlplane.workflow.Plan;
+import dev.dunlin.controlplane.workflow.plan.Plan;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;

@@ -3,11 +3,11 @@ package dev.dunlin.controlplane.grpc;
 
 import dev.dunlin.controlplane.v1.ChangeOptions;
 import dev.dunlin.controlplane.v1.ChangeResponse;
-import dev.dunlin.controlplane.workflow.BackoffLimits;
 import dev.dunlin.controlplane.workflow.Changes;
-import dev.dunlin.controlplane.workflow.Order;
-import dev.dunlin.controlplane.workflow.Plan;
-import dev.dunlin.controlplane.workflow.Refused;
+import dev.dunlin.controlplane.workflow.journal.BackoffLimits;
+import dev.dunlin.controlplane.workflow.journal.Order;
+import dev.dunlin.controlplane.workflow.plan.Plan;
+import dev.dunlin.controlplane.workflow.plan.Refused;
 
 /// What all changes have in common: make the plan and, unless this is a dry run, start it.
 final class ChangeCalls {

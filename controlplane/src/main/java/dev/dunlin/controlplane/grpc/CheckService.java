@@ -8,7 +8,7 @@ import dev.dunlin.controlplane.v1.RunCheckRequest;
 import dev.dunlin.controlplane.v1.RunCheckResponse;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.ConfigurationChanges;
-import dev.dunlin.controlplane.workflow.WorkflowRunner;
+import dev.dunlin.controlplane.workflow.run.WorkflowRunner;
 import io.grpc.stub.StreamObserver;
 
 /// `CheckService` of the API.

@@ -13,7 +13,7 @@ import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.ConsoleUpdate;
 import dev.dunlin.controlplane.v1.MetricSample;
 import dev.dunlin.controlplane.workflow.Changes;
-import dev.dunlin.controlplane.workflow.WorkflowRunner;
+import dev.dunlin.controlplane.workflow.run.WorkflowRunner;
 import java.util.HashMap;
 import java.util.List;
 import java.util.OptionalLong;

@@ -7,9 +7,9 @@ import dev.dunlin.controlplane.v1.DurabilityServiceGrpc;
 import dev.dunlin.controlplane.v1.DurabilityStrength;
 import dev.dunlin.controlplane.v1.SetDurabilityRequest;
 import dev.dunlin.controlplane.workflow.Changes;
-import dev.dunlin.controlplane.workflow.Plan;
-import dev.dunlin.controlplane.workflow.Refused;
-import dev.dunlin.controlplane.workflow.Strength;
+import dev.dunlin.controlplane.workflow.plan.Plan;
+import dev.dunlin.controlplane.workflow.plan.Refused;
+import dev.dunlin.controlplane.workflow.plan.Strength;
 import io.grpc.stub.StreamObserver;
 
 /// `DurabilityService` of the API.

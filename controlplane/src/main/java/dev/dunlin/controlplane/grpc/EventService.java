@@ -6,7 +6,7 @@ import dev.dunlin.controlplane.events.EventLog;
 import dev.dunlin.controlplane.v1.EventServiceGrpc;
 import dev.dunlin.controlplane.v1.ListEventsRequest;
 import dev.dunlin.controlplane.v1.ListEventsResponse;
-import dev.dunlin.controlplane.workflow.Refused;
+import dev.dunlin.controlplane.workflow.plan.Refused;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
-import dev.dunlin.controlplane.workflow.Refused;
+import dev.dunlin.controlplane.workflow.plan.Refused;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;

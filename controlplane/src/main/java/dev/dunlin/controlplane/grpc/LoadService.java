@@ -24,7 +24,7 @@ import dev.dunlin.controlplane.v1.ShardLoad;
 import dev.dunlin.controlplane.v1.SlotLoad;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.LoadChanges;
-import dev.dunlin.controlplane.workflow.Refused;
+import dev.dunlin.controlplane.workflow.plan.Refused;
 import io.grpc.stub.StreamObserver;
 import java.util.Comparator;
 import java.util.List;

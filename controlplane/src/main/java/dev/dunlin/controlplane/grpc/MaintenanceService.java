@@ -13,9 +13,9 @@ import dev.dunlin.controlplane.v1.ScaleRequest;
 import dev.dunlin.controlplane.v1.UncordonRequest;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.Maintenance;
-import dev.dunlin.controlplane.workflow.Refused;
-import dev.dunlin.controlplane.workflow.RollingRestart;
-import dev.dunlin.controlplane.workflow.Scale;
+import dev.dunlin.controlplane.workflow.plan.Refused;
+import dev.dunlin.controlplane.workflow.plan.RollingRestart;
+import dev.dunlin.controlplane.workflow.plan.Scale;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 

@@ -2,7 +2,7 @@
 package dev.dunlin.controlplane.grpc;
 
 import dev.dunlin.controlplane.access.Role;
-import dev.dunlin.controlplane.workflow.Plan;
+import dev.dunlin.controlplane.workflow.plan.Plan;
 
 /// The least role for each call, and for each kind of change.
 final class NeededRoles {

@@ -14,7 +14,7 @@ import dev.dunlin.controlplane.v1.ListNodesResponse;
 import dev.dunlin.controlplane.v1.NodeServiceGrpc;
 import dev.dunlin.controlplane.v1.RemoveNodeRequest;
 import dev.dunlin.controlplane.workflow.Changes;
-import dev.dunlin.controlplane.workflow.Refused;
+import dev.dunlin.controlplane.workflow.plan.Refused;
 import io.grpc.stub.StreamObserver;
 
 /// `NodeService` of the API.

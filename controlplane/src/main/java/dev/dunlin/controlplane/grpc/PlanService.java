@@ -14,7 +14,7 @@ import dev.dunlin.controlplane.v1.ReshardGoal;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.LoadChanges;
 import dev.dunlin.controlplane.workflow.Maintenance;
-import dev.dunlin.controlplane.workflow.Refused;
+import dev.dunlin.controlplane.workflow.plan.Refused;
 import io.grpc.stub.StreamObserver;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class PlanService extends PlanServiceGrpc.PlanServiceImplBase {
         Replies.unary(observer, () -> ProtoMapper.plan(plan(request)));
     }
 
-    private dev.dunlin.controlplane.workflow.Plan plan(ProposePlanRequest request)
+    private dev.dunlin.controlplane.workflow.plan.Plan plan(ProposePlanRequest request)
             throws Refused, InterruptedException {
         return switch (request.getGoalCase()) {
             case RESHARD -> reshard(request.getReshard());
@@ -49,7 +49,7 @@ public final class PlanService extends PlanServiceGrpc.PlanServiceImplBase {
         };
     }
 
-    private dev.dunlin.controlplane.workflow.Plan reshard(ReshardGoal goal) throws Refused {
+    private dev.dunlin.controlplane.workflow.plan.Plan reshard(ReshardGoal goal) throws Refused {
         return changes.reshard(
                 goal.getSourcesList(),
                 goal.getTarget(),
@@ -57,7 +57,7 @@ public final class PlanService extends PlanServiceGrpc.PlanServiceImplBase {
                 slots(goal.getSlotsList()));
     }
 
-    private dev.dunlin.controlplane.workflow.Plan rebalance(RebalanceGoal goal)
+    private dev.dunlin.controlplane.workflow.plan.Plan rebalance(RebalanceGoal goal)
             throws Refused, InterruptedException {
         var weights = new HashMap<String, Double>();
         goal.getWeightsList().forEach(weight -> weights.put(weight.getNode(), weight.getWeight()));

@@ -24,7 +24,7 @@ import dev.dunlin.controlplane.v1.ShardChange;
 import dev.dunlin.controlplane.v1.Workflow;
 import dev.dunlin.controlplane.v1.WorkflowError;
 import dev.dunlin.controlplane.v1.WorkflowState;
-import dev.dunlin.controlplane.workflow.Step;
+import dev.dunlin.controlplane.workflow.plan.Step;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -51,7 +51,7 @@ final class ProtoMapper {
     static ClusterStatus status(
             ClusterSnapshot snapshot,
             List<dev.dunlin.controlplane.health.Finding> findings,
-            List<dev.dunlin.controlplane.workflow.Workflow.Status> running,
+            List<dev.dunlin.controlplane.workflow.journal.Workflow.Status> running,
             String upkeep,
             Set<NodeId> drained) {
         var topology = snapshot.topology();
@@ -218,7 +218,7 @@ final class ProtoMapper {
                 .build();
     }
 
-    static Plan plan(dev.dunlin.controlplane.workflow.Plan plan) {
+    static Plan plan(dev.dunlin.controlplane.workflow.plan.Plan plan) {
         var message =
                 Plan.newBuilder()
                         .setId(plan.id())
@@ -253,7 +253,7 @@ final class ProtoMapper {
         return message.build();
     }
 
-    static List<Move> moves(dev.dunlin.controlplane.workflow.Plan plan) {
+    static List<Move> moves(dev.dunlin.controlplane.workflow.plan.Plan plan) {
         return plan.moves().stream()
                 .map(move ->
                         Move.newBuilder()
@@ -267,7 +267,7 @@ final class ProtoMapper {
                 .toList();
     }
 
-    static Workflow workflow(dev.dunlin.controlplane.workflow.Workflow.Status status) {
+    static Workflow workflow(dev.dunlin.controlplane.workflow.journal.Workflow.Status status) {
         var message =
                 Workflow.newBuilder()
                         .setId(status.id())
@@ -302,7 +302,7 @@ final class ProtoMapper {
         return message.build();
     }
 
-    private static Progress progress(dev.dunlin.controlplane.workflow.Progress progress) {
+    private static Progress progress(dev.dunlin.controlplane.workflow.journal.Progress progress) {
         var message =
                 Progress.newBuilder()
                         .setStepsDone(progress.stepsDone())

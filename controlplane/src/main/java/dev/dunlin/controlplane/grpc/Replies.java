@@ -2,7 +2,7 @@
 package dev.dunlin.controlplane.grpc;
 
 import dev.dunlin.controlplane.v1.ErrorDetail;
-import dev.dunlin.controlplane.workflow.Refused;
+import dev.dunlin.controlplane.workflow.plan.Refused;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

@@ -8,7 +8,7 @@ import dev.dunlin.controlplane.v1.RecentLoad;
 import dev.dunlin.controlplane.v1.RecentShardLoad;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.LoadChanges;
-import dev.dunlin.controlplane.workflow.Refused;
+import dev.dunlin.controlplane.workflow.plan.Refused;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

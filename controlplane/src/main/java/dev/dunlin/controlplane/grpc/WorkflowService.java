@@ -15,8 +15,8 @@ import dev.dunlin.controlplane.v1.WatchWorkflowRequest;
 import dev.dunlin.controlplane.v1.Workflow;
 import dev.dunlin.controlplane.v1.WorkflowServiceGrpc;
 import dev.dunlin.controlplane.workflow.Changes;
-import dev.dunlin.controlplane.workflow.Refused;
-import dev.dunlin.controlplane.workflow.WorkflowRunner;
+import dev.dunlin.controlplane.workflow.plan.Refused;
+import dev.dunlin.controlplane.workflow.run.WorkflowRunner;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 
@@ -92,7 +92,7 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
                 });
     }
 
-    private dev.dunlin.controlplane.workflow.Workflow find(String id) throws Refused {
+    private dev.dunlin.controlplane.workflow.journal.Workflow find(String id) throws Refused {
         return runner.find(id)
                 .orElseThrow(() ->
                         new Refused(
@@ -104,7 +104,7 @@ public final class WorkflowService extends WorkflowServiceGrpc.WorkflowServiceIm
     /// Changes a workflow.
     @FunctionalInterface
     private interface Steering {
-        dev.dunlin.controlplane.workflow.Workflow run() throws Refused, IOException;
+        dev.dunlin.controlplane.workflow.journal.Workflow run() throws Refused, IOException;
     }
 
     /// Carries out an order if the caller may steer that workflow, and records it.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.observe;
 
-import dev.dunlin.controlplane.workflow.Plan;
-import dev.dunlin.controlplane.workflow.Workflow;
-import dev.dunlin.controlplane.workflow.WorkflowRunner;
+import dev.dunlin.controlplane.workflow.journal.Workflow;
+import dev.dunlin.controlplane.workflow.plan.Plan;
+import dev.dunlin.controlplane.workflow.run.WorkflowRunner;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import java.util.List;
 

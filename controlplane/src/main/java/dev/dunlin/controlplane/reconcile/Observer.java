@@ -13,7 +13,7 @@ import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.topology.Topology;
-import dev.dunlin.controlplane.workflow.KnownNodes;
+import dev.dunlin.controlplane.workflow.journal.KnownNodes;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;

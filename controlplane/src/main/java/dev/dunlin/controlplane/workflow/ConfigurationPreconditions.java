@@ -12,6 +12,7 @@ import dev.dunlin.controlplane.nodeclient.Round;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.controlplane.workflow.plan.Refused;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

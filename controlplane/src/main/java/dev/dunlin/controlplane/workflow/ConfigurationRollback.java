@@ -3,6 +3,9 @@ package dev.dunlin.controlplane.workflow;
 
 import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.controlplane.workflow.journal.ConfigurationFiles;
+import dev.dunlin.controlplane.workflow.plan.Refused;
+import dev.dunlin.controlplane.workflow.plan.Step;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -9,7 +9,7 @@ import dev.dunlin.controlplane.workflow.FakeCluster;
 import dev.dunlin.controlplane.workflow.FakeNodeClient;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.Harness;
-import dev.dunlin.controlplane.workflow.Workflow;
+import dev.dunlin.controlplane.workflow.journal.Workflow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

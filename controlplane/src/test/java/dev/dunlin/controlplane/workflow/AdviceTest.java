@@ -10,6 +10,7 @@ import dev.dunlin.controlplane.nodeclient.ClusterNodesParser;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
+import dev.dunlin.controlplane.workflow.plan.Plan;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
+import dev.dunlin.controlplane.workflow.journal.Workflow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

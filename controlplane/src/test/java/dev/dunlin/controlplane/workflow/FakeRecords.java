@@ -4,6 +4,7 @@ package dev.dunlin.controlplane.workflow;
 import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.topology.Durability;
+import dev.dunlin.controlplane.workflow.plan.SwitchDurability;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.controlplane.workflow.migration.MigrationTarget;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -7,6 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.clusterbus.model.ConfigItem;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
+import dev.dunlin.controlplane.workflow.journal.JournalCodec;
+import dev.dunlin.controlplane.workflow.journal.Order;
+import dev.dunlin.controlplane.workflow.journal.Workflow;
+import dev.dunlin.controlplane.workflow.plan.Plan;
+import dev.dunlin.controlplane.workflow.plan.RollingRestart;
+import dev.dunlin.controlplane.workflow.plan.Scale;
+import dev.dunlin.controlplane.workflow.plan.Step;
+import dev.dunlin.controlplane.workflow.plan.Strength;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

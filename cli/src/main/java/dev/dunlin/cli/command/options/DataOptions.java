@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command.options;
+
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.Connection;
+import dev.dunlin.cli.Environment;
+import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.cli.local.ClusterDirectory;
+import dev.dunlin.cli.local.ClusterSecrets;
+import dev.dunlin.cli.local.ClusterState;
+import dev.dunlin.controlplane.secrets.NodeLogin;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The cluster of `backup`, `restore` and `import`. They talk to its nodes themselves, so they work
+/// when no control plane is left.
+public final class DataOptions extends LocalOptions {
+    @Option(
+            names = "--seed",
+            paramLabel = "HOST:PORT",
+            description = "A node of the cluster, or a single server. Default: the local cluster.")
+    @Nullable String seed;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            defaultValue = "30",
+            description =
+                    "How long to wait for nodes that are down and for slot migrations. Default: ${DEFAULT-VALUE}.")
+    int waitSeconds;
+
+    @Mixin PasswordOptions password = new PasswordOptions();
+
+    @Mixin NodeTlsOptions nodeTls = new NodeTlsOptions();
+
+    private record Access(List<String> seeds, NodeLogin login) {}
+
+    /// It is kept, so that a password is asked for only once.
+    private @Nullable Access access;
+
+    public Servers servers(Session session, DataRun run) throws IOException {
+        Access nodes = access(session, run);
+        return servers(nodes.seeds(), nodes.login(), run);
+    }
+
+    /// {@return a control plane in this process, for the same cluster}
+    public Connection controlPlane(Session session, DataRun run) {
+        Access nodes = access(session, run);
+        return Connection.inProcess(
+                nodes.seeds(),
+                session.environment().seedDirectory(nodes.seeds().getFirst()),
+                nodes.login());
+    }
+
+    private Access access(Session session, DataRun run) {
+        if (access == null) {
+            access = find(session, run);
+        }
+        return access;
+    }
+
+    private Access find(Session session, DataRun run) {
+        NodeLogin login =
+                run.ask(() -> password.login(session, nodeTls.files(session.environment())));
+        if (seed != null) {
+            return new Access(List.of(seed), login);
+        }
+        var local = new ClusterDirectory(session.directory(this));
+        // A user who has set DUNLIN_SERVER does not mean the local cluster.
+        ClusterState state =
+                local.load()
+                        .filter(_ ->
+                                directory != null
+                                        || session.environment()
+                                                .variable("DUNLIN_SERVER")
+                                                .isEmpty())
+                        .orElseThrow(() ->
+                                CliException.usage(
+                                        "this command needs the address of a node",
+                                        "add --seed HOST:PORT, or start a local cluster with clusterctl up"));
+        session.requireOurs(this, state);
+        var secrets = new ClusterSecrets(local);
+        return new Access(
+                state.nodePorts().stream().map(port -> "127.0.0.1:" + port).toList(),
+                password.isGiven()
+                        ? login
+                        : new NodeLogin(
+                                "", "", secrets.exist() ? secrets.passwordFile() : null, null));
+    }
+
+    public Servers servers(List<String> seeds, NodeLogin login, DataRun run) throws IOException {
+        return run.open().add(new Servers(seeds, login, Duration.ofSeconds(waitSeconds)));
+    }
+
+    /// {@return the folder for temporary files}
+    public static Path scratch(Environment environment) {
+        return Objects.requireNonNullElse(
+                environment.file(null, "TMPDIR"),
+                Path.of(System.getProperty("java.io.tmpdir", "/tmp")));
+    }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command.options;
+
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.Environment;
+import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.clusterbus.tls.TlsFiles;
+import dev.dunlin.controlplane.secrets.NodeLogin;
+import dev.dunlin.controlplane.secrets.Passwords;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// Where the nodes' password comes from. No option takes the password itself, because everybody on
+/// the machine can read command lines.
+public final class PasswordOptions {
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            description =
+                    "File with the nodes' password; further lines are tried in turn. Default: $DUNLIN_PASSWORD, else"
+                            + " $REDISCLI_AUTH.")
+    @Nullable Path file;
+
+    @Option(names = "--ask-password", description = "Ask for the nodes' password.")
+    boolean ask;
+
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            description =
+                    "ACL user for the nodes. Default: $DUNLIN_USER, else the user \"default\".")
+    @Nullable String user;
+
+    /// {@return whether one of the options was given}
+    public boolean isGiven() {
+        return file != null || ask || user != null;
+    }
+
+    /// {@return whether the password is meant for Dunlin; REDISCLI_AUTH may be set for another
+    /// server}
+    public boolean isOwn(Environment environment) {
+        return file != null || ask || !environment.variable("DUNLIN_PASSWORD").isEmpty();
+    }
+
+    /// {@return the login, whose password is the first of the file if there is one}
+    public NodeLogin login(Session session, @Nullable TlsFiles tls) {
+        var environment = session.environment();
+        Path path = file == null ? null : environment.workingDirectory().resolve(file);
+        return new NodeLogin(
+                user == null ? environment.variable("DUNLIN_USER") : user,
+                path == null ? password(session) : firstPassword(session, path),
+                path,
+                tls);
+    }
+
+    /// {@return the password of this login, for a cluster that is to get it}
+    public static String newPassword(Session session, NodeLogin login) {
+        Path path = login.passwordFile();
+        try {
+            return path == null
+                    ? login.password()
+                    : Passwords.readNew(path, session::note).all().getFirst();
+        } catch (IOException e) {
+            throw CliException.usage(String.valueOf(e.getMessage()), "clusterctl up --help");
+        }
+    }
+
+    private static String firstPassword(Session session, Path path) {
+        try {
+            new NodeLogin("", "", path, null)
+                    .warning()
+                    .ifPresent(text -> session.note("warning: " + text));
+            return Passwords.read(path).all().getFirst();
+        } catch (IOException e) {
+            throw CliException.usage(
+                    String.valueOf(e.getMessage()),
+                    "clusterctl COMMAND --password-file FILE (its first line is the password)");
+        }
+    }
+
+    private String password(Session session) {
+        var environment = session.environment();
+        if (ask) {
+            return session.terminal()
+                    .password("Password of the nodes: ")
+                    .orElseThrow(() ->
+                            new CliException(
+                                    ExitCode.USAGE,
+                                    "cannot ask for the password without a terminal",
+                                    "nothing was changed",
+                                    "clusterctl COMMAND --password-file FILE, or set DUNLIN_PASSWORD"));
+        }
+        String own = environment.variable("DUNLIN_PASSWORD");
+        return own.isEmpty() ? environment.variable("REDISCLI_AUTH") : own;
+    }
+}

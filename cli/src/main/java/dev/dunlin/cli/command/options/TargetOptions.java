@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command.options;
+
+import dev.dunlin.backup.load.Load;
+import dev.dunlin.backup.load.LoadOptions;
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.command.session.Session;
+import dev.dunlin.cli.data.DataRun;
+import dev.dunlin.cli.data.Results;
+import dev.dunlin.cli.output.Words;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// What `restore` and `import` do to their target.
+public final class TargetOptions {
+    @Option(names = "--dry-run", description = "Read and check all data, and change nothing.")
+    public boolean dryRun;
+
+    @Option(
+            names = "--flush",
+            description =
+                    "Delete all keys and functions of the target first, once the data has been checked.")
+    boolean flush;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask for confirmation.")
+    boolean yes;
+
+    @Option(
+            names = "--merge",
+            description = "Keep the keys of the target, and replace those of the same name.")
+    boolean merge;
+
+    @Option(
+            names = "--database",
+            paramLabel = "N",
+            description = "Load only this database, into database 0.")
+    @Nullable Integer database;
+
+    @Option(
+            names = "--skip-modules",
+            description = "Leave out the keys of modules that Dunlin does not have.")
+    boolean skipModules;
+
+    @Option(
+            names = "--skip-memory-check",
+            description = "Write even if the data seems not to fit under the target's maxmemory.")
+    boolean skipMemoryCheck;
+
+    /// What an error leaves behind while no data has been written.
+    public String stateBefore = "nothing was changed";
+
+    public Load load(Session session, DataOptions cluster, DataRun run) throws IOException {
+        if (flush && merge) {
+            throw CliException.usage("--flush and --merge are mutually exclusive", "leave one out");
+        }
+        if (database != null && database < 0) {
+            throw CliException.usage("databases are numbered from 0", "--database 0");
+        }
+        var existing = merge ? LoadOptions.Existing.MERGE : LoadOptions.Existing.REFUSE;
+        var options =
+                new LoadOptions(
+                        flush ? LoadOptions.Existing.FLUSH : existing,
+                        database,
+                        skipModules,
+                        skipMemoryCheck,
+                        dryRun,
+                        keys -> approve(session.terminal(), run, keys));
+        var load = new Load(cluster.servers(session, run), options, run.progress());
+        run.stateNow(() -> Results.stateOf(load, stateBefore));
+        return load;
+    }
+
+    private void approve(Terminal terminal, DataRun run, long keys) {
+        String toDelete = Words.count(keys, "key") + " of the target";
+        if (!yes
+                && !(terminal.interactive()
+                        && run.ask(() -> terminal.confirm("Delete " + toDelete + "?")))) {
+            throw new CliException(
+                    ExitCode.NEEDS_APPROVAL,
+                    "confirmation is needed to delete " + toDelete,
+                    stateBefore,
+                    "the same with --yes");
+        }
+    }
+}

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command.session;
+
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.Connection;
+import dev.dunlin.cli.Environment;
+import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.command.options.CommonOptions;
+import dev.dunlin.cli.command.options.LocalOptions;
+import dev.dunlin.cli.local.ClusterDirectory;
+import dev.dunlin.cli.local.ClusterSecrets;
+import dev.dunlin.cli.local.ClusterState;
+import dev.dunlin.cli.output.Document;
+import dev.dunlin.cli.output.OutputFormat;
+import java.nio.file.Path;
+import java.util.Map;
+
+/// What all commands of one run share.
+///
+/// @param terminal where to read and write
+/// @param environment directories and variables of this run
+public record Session(Terminal terminal, Environment environment) {
+    private static final String HOME_AND_CLEAR = "\u001b[H\u001b[J";
+    private static final int PORT_MAX = 65_535;
+    private static final String SERVER_DEFAULT = "127.0.0.1:7000";
+
+    public Connection connect(CommonOptions options) {
+        if (options.seed != null) {
+            String seed = requireAddress("--seed", options.seed);
+            if (options.credentials.isGiven()) {
+                throw CliException.usage(
+                        "--token-file and the --tls options are for a control plane, and --seed uses none",
+                        "for TLS to the nodes: --node-tls-ca FILE");
+            }
+            return Connection.inProcess(
+                    seed,
+                    environment.seedDirectory(seed),
+                    options.password.login(this, options.nodeTls.files(environment)));
+        }
+        if (options.password.isGiven()) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "a password is for --seed; a control plane has its own",
+                    "nothing was changed",
+                    "clusterctl up --password-file FILE (gives it to the local control plane)");
+        }
+        if (options.nodeTls.isGiven()) {
+            throw CliException.usage(
+                    "the --node-tls options are for --seed; a control plane has its own",
+                    "for TLS to the control plane: --tls-ca FILE");
+        }
+        if (options.server != null || !environment.variable("DUNLIN_SERVER").isEmpty()) {
+            String server =
+                    options.server == null ? environment.variable("DUNLIN_SERVER") : options.server;
+            return Connection.toServer(
+                    requireAddress("--server", server),
+                    options.credentials.credentials(environment));
+        }
+        var directory = new ClusterDirectory(directory(options));
+        var local = directory.load();
+        // The local cluster's token goes nowhere else, and the variables are for other clusters.
+        return Connection.toServer(
+                local.map(state -> "127.0.0.1:" + state.controlPort()).orElse(SERVER_DEFAULT),
+                local.isPresent() && !options.credentials.isGiven()
+                        ? new ClusterSecrets(directory).credentials()
+                        : options.credentials.credentials(environment));
+    }
+
+    /// {@return whether [#connect] goes to the local cluster, if there is one}
+    public boolean isLocal(CommonOptions options) {
+        return options.seed == null
+                && options.server == null
+                && environment.variable("DUNLIN_SERVER").isEmpty();
+    }
+
+    /// {@return `text` if it is written as an address}
+    private static String requireAddress(String option, String text) {
+        int colon = text.lastIndexOf(':');
+        boolean host = colon > 0 && text.chars().noneMatch(c -> c <= ' ' || c == '/');
+        String port = text.substring(colon + 1);
+        if (host && port.matches("[0-9]{1,5}")) {
+            int number = Integer.parseInt(port);
+            if (number >= 1 && number <= PORT_MAX) {
+                return text;
+            }
+        }
+        throw new CliException(
+                ExitCode.USAGE,
+                option + " wants HOST:PORT with a port from 1 to 65535, not \"" + text + "\"",
+                "nothing was changed",
+                "clusterctl status "
+                        + option
+                        + " 127.0.0.1:"
+                        + (text.matches("[1-9][0-9]{3,4}")
+                                ? text
+                                : option.equals("--seed") ? "7001" : "7000"));
+    }
+
+    public Path directory(LocalOptions options) {
+        return options.directory != null
+                ? environment.workingDirectory().resolve(options.directory).normalize()
+                : environment.clusterDirectory();
+    }
+
+    /// Throws [CliException] when the cluster was found only by looking upwards, and another copy
+    /// of Dunlin made it. An explicit directory is always accepted.
+    public void requireOurs(LocalOptions options, ClusterState state) {
+        Path home = state.home();
+        Path found = directory(options);
+        boolean named = options.directory != null || !environment.variable("DUNLIN_DIR").isEmpty();
+        if (named
+                || home == null
+                || home.equals(environment.home())
+                || found.startsWith(environment.home())) {
+            return;
+        }
+        throw new CliException(
+                ExitCode.PRECONDITION,
+                "the cluster in " + found + " belongs to another copy of Dunlin, in " + home,
+                "nothing was changed",
+                home.resolve("clusterctl") + ", or add --dir " + found);
+    }
+
+    /// Prints a line that is only for people.
+    public void note(String line) {
+        terminal.err().println(line);
+        terminal.err().flush();
+    }
+
+    /// Prints one of a series of results. A document in JSON takes one line.
+    public void printNext(OutputFormat format, String table, Map<String, Object> document) {
+        terminal.out()
+                .print(
+                        switch (format) {
+                            case TABLE -> table;
+                            case JSON -> Document.renderLine(document) + "\n";
+                            case YAML -> "---\n" + Document.render(format, document);
+                        });
+        terminal.out().flush();
+    }
+
+    /// Same, but on a terminal the table replaces the one before it.
+    public void printScreen(OutputFormat format, String table, Map<String, Object> document) {
+        printNext(
+                format, (terminal.outIsTerminal() ? HOME_AND_CLEAR : "") + table + "\n", document);
+    }
+
+    /// Prints a result: the table, or the document in the wanted format.
+    public void print(OutputFormat format, String table, Map<String, Object> document) {
+        if (format == OutputFormat.TABLE) {
+            terminal.out().print(table);
+        } else {
+            terminal.out().print(Document.render(format, document));
+        }
+        terminal.out().flush();
+    }
+}

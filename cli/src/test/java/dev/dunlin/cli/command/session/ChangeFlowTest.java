@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.cli.command.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dunlin.cli.CliException;
+import dev.dunlin.cli.Environment;
+import dev.dunlin.cli.ExitCode;
+import dev.dunlin.cli.Terminal;
+import dev.dunlin.cli.command.OneService;
+import dev.dunlin.cli.command.options.ChangeOptions;
+import dev.dunlin.cli.output.OutputFormat;
+import dev.dunlin.controlplane.v1.Plan;
+import dev.dunlin.controlplane.v1.StartWorkflowRequest;
+import dev.dunlin.controlplane.v1.Workflow;
+import dev.dunlin.controlplane.v1.WorkflowServiceGrpc;
+import dev.dunlin.controlplane.v1.WorkflowState;
+import io.grpc.stub.StreamObserver;
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class ChangeFlowTest {
+    /// A control plane whose workflows all fail.
+    private static final class Failing extends WorkflowServiceGrpc.WorkflowServiceImplBase {
+        @Override
+        public void start(StartWorkflowRequest request, StreamObserver<Workflow> answer) {
+            answer.onNext(
+                    Workflow.newBuilder()
+                            .setId("wf-1")
+                            .setState(WorkflowState.WORKFLOW_STATE_FAILED)
+                            .build());
+            answer.onCompleted();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void givenAWorkflowThatFails_whenItHasEnded_thenEveryFormatSaysSoWithTheExitCode(
+            OutputFormat format, @TempDir Path folder) throws Exception {
+        var out = new ByteArrayOutputStream();
+        var sink = new PrintStream(out, true, StandardCharsets.UTF_8);
+        var nobody = new BufferedReader(new StringReader(""));
+        var session =
+                new Session(
+                        new Terminal(nobody, sink, sink, false, false, false, false, 0),
+                        new Environment(folder, folder, Map.of()));
+        var options = new ChangeOptions();
+        options.yes = true;
+        Plan plan = Plan.newBuilder().addSteps("fail over").build();
+        try (var controlPlane = new OneService(new Failing());
+                var connection = controlPlane.connect()) {
+            var flow = new ChangeFlow(session, connection, format, options);
+
+            assertThatThrownBy(() -> flow.run(plan, ""))
+                    .isInstanceOfSatisfying(
+                            CliException.class,
+                            e -> assertThat(e.exitCode()).isEqualTo(ExitCode.FAILED))
+                    .hasMessageContaining("wf-1 failed");
+        }
+        if (format != OutputFormat.TABLE) {
+            assertThat(out.toString(StandardCharsets.UTF_8)).contains("wf-1");
+        }
+    }
+}

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.engine.lossless;
+
+import dev.dunlin.clusterbus.engine.membership.HeaderComposer;
+import dev.dunlin.clusterbus.engine.state.Core;
+import dev.dunlin.clusterbus.engine.state.Link;
+import dev.dunlin.clusterbus.engine.state.Node;
+import dev.dunlin.clusterbus.model.KeptRecord;
+import dev.dunlin.clusterbus.model.NodeFlags;
+import dev.dunlin.clusterbus.model.ShardId;
+import dev.dunlin.clusterbus.model.ShardRecord;
+import dev.dunlin.clusterbus.wire.KeeperMessage;
+import org.jspecify.annotations.Nullable;
+
+/// Answers requests as a keeper, and spreads the record of our shard.
+///
+/// A primary sends its written record to every node until that has confirmed it. A node that may have missed a record asks for it.
+public final class RecordExchange {
+    private static final long REPEAT_MS = 250;
+
+    private final Core core;
+    private final HeaderComposer headers;
+    private final RecordWriter writer;
+    private long changesSeen;
+    private long dueMs;
+
+    RecordExchange(Core core, HeaderComposer headers, RecordWriter writer) {
+        this.core = core;
+        this.headers = headers;
+        this.writer = writer;
+    }
+
+    public void received(Link link, Node sender, KeeperMessage message) {
+        KeptRecord theirs = message.kept();
+        ShardRecord record = theirs.record();
+        if (record != null) {
+            core.records.store(record, theirs.written());
+            learnShard(record);
+        }
+        if (message.kind() == KeeperMessage.Kind.REPLY) {
+            writer.answered(sender.id(), theirs, message.nonce());
+            if (theirs.shard().equals(core.myself().shardId())) {
+                sender.confirmedRecord = theirs;
+            }
+            return;
+        }
+        if (message.kind() == KeeperMessage.Kind.PREPARE) {
+            core.records.promise(theirs.shard(), theirs.promisedTerm(), message.nonce());
+        }
+        core.outbox.send(
+                link,
+                new KeeperMessage(
+                        headers.header(),
+                        KeeperMessage.Kind.REPLY,
+                        core.records.of(theirs.shard()),
+                        core.records.nonce(theirs.shard())));
+    }
+
+    /// A new replica of a dead primary cannot hear the id of its shard from that primary.
+    private void learnShard(ShardRecord record) {
+        Node myself = core.myself();
+        Node primary = myself.primary;
+        if (primary != null
+                && primary.id().equals(record.primary())
+                && primary.isFailed()
+                && core.records.of(myself.shardId()).record() == null) {
+            primary.shardId(record.shard());
+            myself.shardId(record.shard());
+            primary.touch();
+            myself.touch();
+            core.outbox.saveAndSync();
+        }
+    }
+
+    /// Sends what we store about `shard`. The answer tells us what `node` stores.
+    public void tell(@Nullable Node node, ShardId shard) {
+        if (node != null && node.isKeeperCapable) {
+            core.outbox.send(
+                    node.outbound,
+                    new KeeperMessage(
+                            headers.header(), KeeperMessage.Kind.STORE, core.records.of(shard), 0));
+        }
+    }
+
+    /// {@return whether `node` has confirmed that it stores `record`}
+    static boolean stores(Node node, ShardRecord record) {
+        return node.confirmedRecord != null && record.equals(node.confirmedRecord.record());
+    }
+
+    /// Does what is due. Called at the end of every step of the engine.
+    void step() {
+        boolean due = core.nowMs >= dueMs;
+        if (!due && changesSeen == core.records.changes()) {
+            return;
+        }
+        changesSeen = core.records.changes();
+        dueMs = due ? core.nowMs + REPEAT_MS : dueMs;
+        if (due && core.myself().leadsSlots()) {
+            tellOrphans();
+        }
+        KeptRecord kept = core.records.of(core.myself().shardId());
+        ShardRecord record = kept.record();
+        if (record == null) {
+            return;
+        }
+        if (core.myself().isPrimary() && (kept.written() || writer.isIdle())) {
+            announce(kept, record, due);
+        }
+        if (due && core.myself().isReplica() && kept.activeRecord() != null) {
+            ask(record);
+        }
+    }
+
+    /// No primary announces its record to the replicas of a failed one. An operator may want to accept a loss on one of them.
+    private void tellOrphans() {
+        for (Node node : core.table.nodes()) {
+            Node primary = node.primary;
+            if (primary != null
+                    && primary.isFailed()
+                    && !node.isInSync
+                    && core.records.losslessOf(primary) != null) {
+                tell(node, primary.shardId());
+            }
+        }
+    }
+
+    private void announce(KeptRecord kept, ShardRecord record, boolean repeat) {
+        for (Node node : core.table.nodes()) {
+            KeptRecord theirs = node.confirmedRecord;
+            boolean knows =
+                    theirs != null && stores(node, record) && (theirs.written() || !kept.written());
+            // A primary without a term keeps asking the keepers, because it may be in a newer
+            // record.
+            boolean mayKnowMore = repeat && core.recovering && record.hasKeeper(node.id());
+            if ((!knows || mayKnowMore) && (repeat || !kept.equals(node.sentRecord))) {
+                node.sentRecord = kept;
+                tell(node, kept.shard());
+            }
+        }
+    }
+
+    /// A primary that the record does not name must learn of that. If our primary has failed, the keepers may know that we have joined.
+    private void ask(ShardRecord record) {
+        Node primary = core.myself().primary;
+        if (primary != null && !primary.id().equals(record.primary())) {
+            tell(primary, record.shard());
+        }
+        if (primary != null
+                && primary.has(NodeFlags.PFAIL | NodeFlags.FAIL)
+                && core.records.isExcluded()) {
+            for (Node node : core.table.nodes()) {
+                if (record.hasKeeper(node.id())) {
+                    tell(node, record.shard());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.engine.membership;
+
+import dev.dunlin.clusterbus.engine.failover.FailureDetection;
+import dev.dunlin.clusterbus.engine.state.Core;
+import dev.dunlin.clusterbus.engine.state.Node;
+import dev.dunlin.clusterbus.model.ClientEndpoints;
+import dev.dunlin.clusterbus.model.ConfigurationStamp;
+import dev.dunlin.clusterbus.model.InternalSecret;
+import dev.dunlin.clusterbus.model.Location;
+import dev.dunlin.clusterbus.model.NodeAddress;
+import dev.dunlin.clusterbus.model.NodeFlags;
+import dev.dunlin.clusterbus.model.ShardId;
+import dev.dunlin.clusterbus.wire.Gossip;
+import dev.dunlin.clusterbus.wire.GossipEntry;
+import dev.dunlin.clusterbus.wire.ext.ConfigurationExt;
+import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
+import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
+import dev.dunlin.clusterbus.wire.ext.HistoryExt;
+import dev.dunlin.clusterbus.wire.ext.HostnameExt;
+import dev.dunlin.clusterbus.wire.ext.HumanNodenameExt;
+import dev.dunlin.clusterbus.wire.ext.InternalSecretExt;
+import dev.dunlin.clusterbus.wire.ext.LocationExt;
+import dev.dunlin.clusterbus.wire.ext.PingExtension;
+import dev.dunlin.clusterbus.wire.ext.ShardIdExt;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// What we learn from the gossip section and the extensions of a PING, PONG or MEET that a known
+/// node sends.
+public final class GossipRules {
+    /// How far ahead of our clock a gossiped PONG time may be, in milliseconds.
+    private static final long CLOCK_SKEW_MS_MAX = 500;
+
+    private static final int DOWN = NodeFlags.PFAIL | NodeFlags.FAIL;
+
+    private final Core core;
+    private final FailureDetection failures;
+    private final Membership membership;
+
+    public GossipRules(Core core, FailureDetection failures, Membership membership) {
+        this.core = core;
+        this.failures = failures;
+        this.membership = membership;
+    }
+
+    /// {@return whether the sender says that we have failed, in which case its answer does not
+    /// confirm our lease}
+    public static boolean holdsFailed(Gossip gossip, Node myself) {
+        for (GossipEntry entry : gossip.entries()) {
+            if (entry.node().equals(myself.id())) {
+                return entry.flags().isFailed();
+            }
+        }
+        return false;
+    }
+
+    public void entries(Node sender, Gossip gossip) {
+        for (GossipEntry entry : gossip.entries()) {
+            Node node = core.table.find(entry.node());
+            if (node == null) {
+                membership.heardOf(entry);
+            } else if (!node.isMyself()) {
+                known(sender, node, entry);
+            }
+        }
+    }
+
+    private void known(Node sender, Node node, GossipEntry entry) {
+        boolean down = entry.flags().has(DOWN);
+        if (core.voters.contains(sender)) {
+            if (down) {
+                failures.report(node, sender);
+            } else {
+                failures.withdraw(node, sender);
+            }
+        }
+        if (core.isLarge()
+                && down
+                && !entry.flags().isFailed()
+                && node.isFailed()
+                && core.nowMs - node.failedAtMs > core.config.heartbeatIntervalMs()) {
+            // It has missed the FAIL message, and random gossip would hardly ever bring it enough
+            // reports.
+            sender.missedFailures.add(node);
+        }
+        if (!down && node.pingSentMs == 0 && failures.reports(node) == 0) {
+            adoptPongTime(node, entry.pongReceivedSeconds() * 1000);
+        }
+        NodeAddress address = Membership.addressOf(entry);
+        // Redis never restores a lost address from gossip, so two nodes
+        // that have swapped addresses do not find each other again.
+        if (node.has(DOWN | NodeFlags.NOADDR)
+                && !down
+                && !entry.flags().hasNoAddress()
+                && !address.ip().isEmpty()
+                && !node.address.sameEndpoint(address)) {
+            membership.moved(node, address.withHostname(node.address.hostname()));
+        }
+    }
+
+    /// Another node got a PONG more recently than we did, which saves us a ping.
+    private void adoptPongTime(Node node, long pongMs) {
+        if (pongMs > node.pongReceivedMs && pongMs <= core.nowMs + CLOCK_SKEW_MS_MAX) {
+            node.pongReceivedMs = pongMs;
+        }
+    }
+
+    /// Applies the names in the extensions. A name that is no longer announced is removed; the
+    /// shard id is kept, because older servers never announce one.
+    ///
+    /// A server that supports extensions but sends none does not know yet that we understand them.
+    /// If we took that to mean that it has no names, every node would forget the names of all
+    /// others whenever it restarts.
+    public void extensions(Node sender, Gossip gossip, boolean couldAnnounce) {
+        sender.history = null;
+        // A Dunlin node sends no extensions until it has heard from us.
+        if (!sender.isKeeperCapable || !gossip.extensions().isEmpty()) {
+            sender.announcedMs = core.nowMs;
+        }
+        if (couldAnnounce && gossip.extensions().isEmpty()) {
+            return;
+        }
+        ConfigurationStamp configuration =
+                sender.isKeeperCapable ? ConfigurationStamp.UNANNOUNCED : null;
+        String hostname = null;
+        String nodename = null;
+        InternalSecret secret = null;
+        ClientEndpoints endpoints = ClientEndpoints.NONE;
+        sender.location = Location.UNKNOWN;
+        for (PingExtension extension : gossip.extensions()) {
+            switch (extension) {
+                case HostnameExt(String name) -> hostname = name;
+                case HumanNodenameExt(String name) -> nodename = name;
+                case ShardIdExt(ShardId shardId) -> adoptShardId(sender, shardId);
+                case InternalSecretExt(InternalSecret announced) -> secret = announced;
+                case HistoryExt history -> sender.history = history;
+                case LocationExt(Location location) -> sender.location = location;
+                case EndpointsExt(ClientEndpoints announced) -> endpoints = announced;
+                case ConfigurationExt(ConfigurationStamp stamp) -> configuration = stamp;
+                case ForgottenNodeExt forgotten -> forgotten(sender, forgotten);
+            }
+        }
+        names(sender, hostname, nodename);
+        if (!Objects.equals(sender.internalSecret, secret)
+                || !sender.endpoints.equals(endpoints)
+                || !Objects.equals(sender.configuration, configuration)) {
+            sender.configuration = configuration;
+            sender.internalSecret = secret;
+            sender.endpoints = endpoints;
+            sender.touch();
+            core.outbox.changed();
+        }
+    }
+
+    private void names(Node sender, @Nullable String hostname, @Nullable String nodename) {
+        boolean valid = hostname == null || NodeAddress.validHostname(hostname);
+        if (valid && !Objects.equals(sender.address.hostname(), hostname)) {
+            sender.address = sender.address.withHostname(hostname);
+            sender.touch();
+            core.outbox.save();
+        }
+        if (!Objects.equals(sender.humanNodename, nodename)) {
+            sender.humanNodename = nodename;
+            sender.touch();
+            core.outbox.save();
+        }
+    }
+
+    private void adoptShardId(Node sender, ShardId shardId) {
+        Node myself = core.myself();
+        if (!sender.shardId().equals(shardId)) {
+            sender.shardId(shardId);
+            sender.touch();
+            core.outbox.save();
+        }
+        if (sender == myself.primary
+                && !myself.shardId().equals(shardId)
+                && !core.records.bindsUs()) {
+            myself.shardId(shardId);
+            myself.touch();
+            core.outbox.save();
+        }
+    }
+
+    /// The sender was told to forget a node, so we forget it too. An entry about the sender itself
+    /// is ignored: it makes no sense, and would remove the node whose message is being processed.
+    private void forgotten(Node sender, ForgottenNodeExt forgotten) {
+        Node node = core.table.find(forgotten.node());
+        if (node == null
+                || node == sender
+                || node.isMyself()
+                || node == core.myself().primary
+                || core.records.needing(node.id()) != null
+                || forgotten.ttlSeconds() <= 0) {
+            return;
+        }
+        long ttlSeconds = Math.min(forgotten.ttlSeconds(), core.config.blacklistTtlSeconds());
+        core.info("node forgotten node=" + node.id() + " saidBy=" + sender.id());
+        membership.forgetForAWhile(node, ttlSeconds);
+    }
+}

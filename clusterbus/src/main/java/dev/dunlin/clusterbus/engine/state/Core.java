@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.engine.state;
+
+import dev.dunlin.clusterbus.engine.Effect;
+import dev.dunlin.clusterbus.engine.EngineConfig;
+import dev.dunlin.clusterbus.engine.HostStatus;
+import dev.dunlin.clusterbus.engine.InSyncStatus;
+import dev.dunlin.clusterbus.model.HistoryStamp;
+import dev.dunlin.clusterbus.model.KeptRecord;
+import dev.dunlin.clusterbus.model.Member;
+import dev.dunlin.clusterbus.model.NodeId;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/// What all rules share: the table, the outbox, the time of this step, the settings and the seeded
+/// generator.
+public final class Core {
+    /// With more nodes, work for all of them in every step would take too long, and so would messages to all of them (ADR 47).
+    private static final int SMALL_NODES_MAX = 64;
+
+    public final ClusterTable table;
+    public final Outbox outbox = new Outbox();
+    public final Voters voters = new Voters(this);
+    public final RecordStore records;
+    public final RandomGenerator random;
+    public final long startedMs;
+    public EngineConfig config;
+    public long nowMs;
+    public HostStatus status = HostStatus.primary(0);
+    public InSyncStatus inSync = InSyncStatus.UNKNOWN;
+
+    /// Whether this step is a tick.
+    public boolean ticking;
+
+    /// Whether the cluster state has to be recomputed at the end of this step.
+    boolean stateStale = true;
+
+    /// Whether another primary may be in its [dev.dunlin.clusterbus.engine.failover.Recovery]. The cluster state then changes with time alone.
+    public boolean othersRecover;
+
+    /// Whether this is a primary that has restarted or lost its term, and must not serve yet; see [dev.dunlin.clusterbus.engine.failover.Recovery].
+    public boolean recovering;
+
+    /// Whether it has found a replica with newer data, and has declared itself failed.
+    public boolean steppingDown;
+
+    /// Whether the host was told to delete all keys. It is promoted first, so it may still report them once.
+    public boolean keysAreBeingDeleted;
+
+    /// The highest epoch under which an asynchronous node has claimed slots of our lossless record. It yields only to a higher one.
+    public long refusedClaimEpoch;
+
+    public Core(
+            ClusterTable table,
+            List<KeptRecord> kept,
+            EngineConfig config,
+            RandomGenerator random,
+            long nowMs) {
+        this.table = table;
+        this.records = new RecordStore(this, kept);
+        this.config = config;
+        this.random = random;
+        this.nowMs = nowMs;
+        this.startedMs = nowMs;
+    }
+
+    public Node myself() {
+        return table.myself();
+    }
+
+    public boolean isLarge() {
+        return table.size() > SMALL_NODES_MAX;
+    }
+
+    /// {@return whether this step does work for all nodes that could also wait for the next tick}
+    public boolean isFullStep() {
+        return ticking || !isLarge();
+    }
+
+    /// Call this after a change that routing does not depend on, as when a link has opened. A large cluster shows it with a later view.
+    public void detailChanged() {
+        if (!isLarge()) {
+            outbox.changed();
+        }
+    }
+
+    public Member asMember() {
+        return new Member(myself().id(), inSync.incarnation());
+    }
+
+    /// Call this when slots were bound to another node, or when it changed which nodes can serve
+    /// them.
+    public void topologyChanged() {
+        stateStale = true;
+        outbox.changed();
+    }
+
+    /// {@return how new our data is} Files may be those of a shard that this node has left.
+    public DataPosition position() {
+        boolean unusable =
+                switch (status.link()) {
+                    case NO_DATA -> true;
+                    case NEVER_SYNCED ->
+                            status.stamp().equals(HistoryStamp.NONE)
+                                    || status.stamp().isForeignTo(myself().shardId());
+                    case UP, DOWN -> false;
+                };
+        return unusable
+                ? DataPosition.NONE
+                : new DataPosition(status.stamp().epoch(), status.offset());
+    }
+
+    /// {@return the stamp for a history that this primary begins now}
+    public HistoryStamp newStamp() {
+        return HistoryStamp.of(myself().shardId(), myself().configEpoch);
+    }
+
+    public NodeId randomId() {
+        return NodeId.random(random);
+    }
+
+    public void info(String text) {
+        outbox.note(Effect.Severity.INFO, text);
+    }
+
+    public void warn(String text) {
+        outbox.note(Effect.Severity.WARN, text);
+    }
+
+    public void debug(String text) {
+        outbox.note(Effect.Severity.DEBUG, text);
+    }
+
+    /// {@return whether we have voted for a replica of `primary` that may have won without our
+    /// knowing}
+    public boolean mayBeReplaced(Node primary) {
+        if (primary.votedFor == null || nowMs >= primary.voteMayWinUntilMs) {
+            return false;
+        }
+        Node candidate = table.find(primary.votedFor);
+        return candidate != null && candidate.isReplica();
+    }
+
+    /// {@return the epoch above which `claimant` wins slots of `owner`} Another shard must beat an
+    /// undecided election too, or it would serve them only until the winner takes them back.
+    public long epochToBeat(Node owner, Node claimant) {
+        boolean contested =
+                mayBeReplaced(owner)
+                        && !claimant.id().equals(owner.votedFor)
+                        && !ClusterTable.sameShard(owner, claimant);
+        return contested ? Math.max(owner.configEpoch, owner.votedEpoch) : owner.configEpoch;
+    }
+}

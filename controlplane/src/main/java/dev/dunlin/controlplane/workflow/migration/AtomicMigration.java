@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow.migration;
+
+import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.nodeclient.NodeClient.MigrationStatus;
+import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
+import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.controlplane.workflow.journal.Failure;
+import dev.dunlin.controlplane.workflow.run.StepContext;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Atomic slot migration (CLUSTER MIGRATESLOTS), which source and target carry out by themselves if
+/// both support it. Slots migrate in groups, and clients never see a slot half migrated.
+///
+/// It stops at the first failure. [SlotMigration] then retries, or migrates the rest key by key.
+///
+/// Thread: that of the workflow.
+final class AtomicMigration {
+    private static final Logger LOG = LoggerFactory.getLogger(AtomicMigration.class);
+
+    private static final int SLOTS_START = 16;
+    private static final int SLOTS_MAX = 1024;
+
+    /// Groups grow while they arrive faster than this, and shrink when they take four times as
+    /// long, so that there is progress to see.
+    private static final long GOAL_NS = 500_000_000L;
+
+    private static final long POLL_MS_MIN = 2;
+    private static final long POLL_MS_MAX = 200;
+
+    private final StepContext context;
+    private final MigrationRateLimit rateLimit;
+    private final HostPort source;
+    private final NodeId target;
+    private final MigrationTarget shard;
+    private final TargetGuard guard;
+    private SlotSet arrived = SlotSet.EMPTY;
+    private int slotsAtOnce = SLOTS_START;
+
+    /// Whether the source may be migrating slots now.
+    private boolean ordered;
+
+    AtomicMigration(
+            StepContext context,
+            MigrationRateLimit rateLimit,
+            HostPort source,
+            NodeId target,
+            MigrationTarget shard,
+            TargetGuard guard) {
+        this.context = context;
+        this.rateLimit = rateLimit;
+        this.source = source;
+        this.target = target;
+        this.shard = shard;
+        this.guard = guard;
+    }
+
+    /// {@return the slots that are known to have arrived}
+    SlotSet arrived() {
+        return arrived;
+    }
+
+    /// Migrates the slots in groups. After a failure it cancels the migration that may still be
+    /// running.
+    void migrate(SlotSet slots) throws NodeException, Failure.StepCancelled, InterruptedException {
+        try {
+            awaitEarlier(slots);
+            SlotSet left = slots;
+            while (!left.isEmpty()) {
+                context.stopIfCancelled();
+                SlotSet next = first(left, rateLimit.together(slotsAtOnce));
+                rateLimit.await(next.count());
+                guard.beforeSlots(shard, source, next);
+                migrateGroup(next);
+                arrived = arrived.union(next);
+                left = left.minus(next);
+            }
+        } catch (NodeException e) {
+            if (ordered) {
+                endWhatIsRunning();
+            }
+            throw e;
+        }
+    }
+
+    private void endWhatIsRunning() {
+        try {
+            context.client().cancelSlotMigrations(source);
+        } catch (NodeException e) {
+            // Nothing is running, or it will end by itself.
+            LOG.debug("no slot migration was cancelled reason=\"{}\"", e.text());
+        }
+    }
+
+    private static SlotSet first(SlotSet slots, int count) {
+        var first = SlotSet.builder();
+        int slot = slots.next(0);
+        for (int i = 0; i < count && slot >= 0; i++) {
+            first.add(slot);
+            slot = slots.next(slot + 1);
+        }
+        return first.build();
+    }
+
+    /// Waits for migrations that a control plane started before it died.
+    private void awaitEarlier(SlotSet slots)
+            throws NodeException, Failure.StepCancelled, InterruptedException {
+        while (context.client().slotMigrations(source).stream()
+                .anyMatch(earlier ->
+                        earlier.state() == MigrationStatus.State.RUNNING
+                                && earlier.slots().intersects(slots))) {
+            context.meter().stalled("an earlier migration of these slots is still running");
+            context.pause(Duration.ofMillis(POLL_MS_MAX));
+            if (context.isCancelled()) {
+                context.client().cancelSlotMigrations(source);
+            }
+            context.stopIfCancelled();
+        }
+    }
+
+    private void migrateGroup(SlotSet slots)
+            throws NodeException, Failure.StepCancelled, InterruptedException {
+        long keys = context.client().countKeys(source, slots);
+        long startNs = context.pacer().nowNs();
+        ordered = true;
+        context.client().migrateSlots(source, slots, target);
+        for (long pollMs = POLL_MS_MIN; ; pollMs = Math.min(POLL_MS_MAX, pollMs * 2)) {
+            context.pause(Duration.ofMillis(pollMs));
+            Optional<MigrationStatus> status = latest(source, slots);
+            if (status.isEmpty()) {
+                throw new NodeException(
+                        source, Reason.UNREACHABLE, "it has restarted during the migration");
+            }
+            switch (status.get().state()) {
+                case ARRIVED -> {
+                    ordered = false;
+                    count(slots.count(), keys, context.pacer().nowNs() - startNs);
+                    return;
+                }
+                case FAILED -> {
+                    context.stopIfCancelled();
+                    LOG.warn(
+                            "atomic slot migration failed slots=\"{}\" reason=\"{}\"",
+                            slots,
+                            status.get().text());
+                    ordered = false;
+                    throw failure(slots, status.get().text());
+                }
+                case RUNNING -> {
+                    rateLimit.probe().probe();
+                    if (context.isCancelled()) {
+                        context.client().cancelSlotMigrations(source);
+                    }
+                }
+            }
+        }
+    }
+
+    private Optional<MigrationStatus> latest(HostPort node, SlotSet slots) throws NodeException {
+        return context.client().slotMigrations(node).stream()
+                .filter(each -> each.slots().equals(slots))
+                .filter(each -> each.target().equals(target))
+                .findFirst();
+    }
+
+    private NodeException failure(SlotSet slots, String atSource) throws NodeException {
+        var failure = NodeException.migrationFailed(shard.primary(), atSource);
+        if (failure.reason() != Reason.MIGRATION_INTERRUPTED) {
+            return failure;
+        }
+        // If the target has closed the connection, only it knows why.
+        return latest(shard.primary(), slots)
+                .map(atTarget -> NodeException.migrationFailed(shard.primary(), atTarget.text()))
+                .filter(refusal -> refusal.reason().isRefusalOfTarget())
+                .orElse(failure);
+    }
+
+    private void count(int slots, long keys, long tookNs) {
+        if (keys > 0) {
+            guard.keysMoved();
+            context.meter().keysMoved((int) Math.min(keys, Integer.MAX_VALUE), tookNs);
+        }
+        for (int i = 0; i < slots; i++) {
+            context.meter()
+                    .slotMoved(
+                            (int) Math.min(keys / slots, Integer.MAX_VALUE),
+                            tookNs / slots,
+                            keys > 0 ? tookNs / slots : 0);
+        }
+        if (tookNs < GOAL_NS) {
+            slotsAtOnce = Math.min(SLOTS_MAX, slotsAtOnce * 2);
+        } else if (tookNs > 4 * GOAL_NS) {
+            slotsAtOnce = Math.max(1, slotsAtOnce / 2);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow.migration;
+
+import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.nodeclient.NodeClient;
+import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
+import dev.dunlin.controlplane.nodeclient.NodeMemory;
+import dev.dunlin.controlplane.topology.HostPort;
+import java.util.HashMap;
+import java.util.Map;
+
+/// Stops a running migration before its target loses keys; see [MigrationTarget]. A Redis target
+/// does not protect itself.
+///
+/// Thread: that of the workflow.
+final class TargetGuard {
+    private final NodeClient client;
+
+    /// By run id, so that a restart or a failover starts a new count.
+    private final Map<String, Long> evictedBefore = new HashMap<>();
+
+    private boolean keysMoved;
+
+    TargetGuard(NodeClient client) {
+        this.client = client;
+    }
+
+    /// Throws unless the target can take these slots of `source` now.
+    void beforeSlots(MigrationTarget target, HostPort source, SlotSet slots) throws NodeException {
+        NodeMemory memory = inSyncMemory(target);
+        if (target.demand(memory, 0).limitBytes() == NodeMemory.UNLIMITED
+                || target.demand(memory, NodeMemory.of(client.info(source)).usedBytes()).fits()) {
+            return;
+        }
+        long bytes = MigrationTarget.measure(client, source, slots);
+        if (bytes > 0) {
+            requireRoom(target, memory, bytes);
+        }
+    }
+
+    /// Throws unless the target can take a further batch of keys now.
+    void betweenBatches(MigrationTarget target) throws NodeException {
+        requireRoom(target, inSyncMemory(target), 0);
+    }
+
+    void keysMoved() {
+        keysMoved = true;
+    }
+
+    /// Throws if the target has evicted keys while some were moved to it.
+    void atEnd(MigrationTarget target) throws NodeException {
+        if (keysMoved) {
+            requireNoEvictions(target, client.info(target.primary()));
+        }
+    }
+
+    private NodeMemory inSyncMemory(MigrationTarget target) throws NodeException {
+        Map<String, String> info = client.info(target.primary());
+        requireNoEvictions(target, info);
+        target.requireReplicasInSync(info);
+        return NodeMemory.of(info);
+    }
+
+    private void requireNoEvictions(MigrationTarget target, Map<String, String> info)
+            throws NodeException {
+        long total = NodeMemory.of(info).evictedKeys();
+        Long before = evictedBefore.put(info.getOrDefault("run_id", ""), total);
+        if (keysMoved && before != null && total > before) {
+            throw new NodeException(
+                    target.primary(),
+                    Reason.NO_ROOM,
+                    "it has evicted " + (total - before) + " keys during the migration");
+        }
+    }
+
+    private static void requireRoom(MigrationTarget target, NodeMemory memory, long bytes)
+            throws NodeException {
+        var demand = target.demand(memory, bytes);
+        if (!demand.fits()) {
+            throw new NodeException(
+                    target.primary(), Reason.NO_ROOM, "not enough memory: " + demand.text());
+        }
+    }
+}

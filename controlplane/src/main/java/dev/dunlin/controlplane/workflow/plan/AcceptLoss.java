@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow.plan;
+
+import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.topology.ClusterNode;
+import java.util.List;
+
+/// Plans to start a stopped lossless shard from a node that may lack acknowledged writes.
+public final class AcceptLoss {
+    private AcceptLoss() {}
+
+    /// Plans to start the shard of `node` with the data that this node has.
+    public static Plan fromMember(ClusterSnapshot snapshot, ClusterNode node) throws Refused {
+        ShardDurability shard = ShardDurability.of(snapshot, node);
+        if (snapshot.answerOf(node).isEmpty()) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    node.name() + " does not answer; name a node of its shard that does",
+                    "clusterctl durability");
+        }
+        requireStopped(snapshot, shard, node.id());
+        return plan(
+                snapshot,
+                List.of(new Step.AcceptLoss(SlotChanges.member(node))),
+                "acknowledged writes that "
+                        + node.name()
+                        + " does not have are lost for good; the other nodes of its shard will discard them when they return");
+    }
+
+    /// Plans to start the shard of `lost` without any data, on a blank node.
+    public static Plan fromBlankNode(ClusterSnapshot snapshot, NodeProbe node, ClusterNode lost)
+            throws Refused {
+        ShardDurability shard = ShardDurability.of(snapshot, lost);
+        requireStopped(snapshot, shard, node.id());
+        node.requireEmpty();
+        return plan(
+                snapshot,
+                List.of(
+                        new Step.JoinNodes(
+                                List.of(node.member()), FillPlace.peer(snapshot.topology())),
+                        new Step.AttachReplica(
+                                node.member(), SlotChanges.departed(shard.primary())),
+                        new Step.AcceptLoss(node.member())),
+                "all data of " + shard.primary().slots().count() + " slots is lost for good");
+    }
+
+    private static void requireStopped(
+            ClusterSnapshot snapshot, ShardDurability shard, NodeId chosen) throws Refused {
+        String name = "the shard of " + shard.primary().name();
+        if (!shard.newest().hasRecord()
+                && !(shard.isUnknown() && ShardDurability.anyHasRecord(snapshot))) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    name + " is not lossless",
+                    "clusterctl failover --help");
+        }
+        if (shard.atPrimary().holdsTerm()) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    name + " has a working primary, so there is no loss to accept",
+                    "clusterctl check");
+        }
+        if (!shard.inSync().isEmpty()
+                && shard.inSync().stream().noneMatch(member -> member.id().equals(chosen))) {
+            String member = shard.inSync().getFirst().name();
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    member
+                            + " is in the in-sync set of "
+                            + name
+                            + " and answers, so it is the better choice",
+                    "clusterctl check (if the keepers are gone for good: clusterctl accept-loss "
+                            + member
+                            + ")");
+        }
+    }
+
+    private static Plan plan(ClusterSnapshot snapshot, List<Step> steps, String warning) {
+        return Plan.of(
+                Plan.Kind.ACCEPT_LOSS,
+                snapshot.topology().fingerprint(),
+                steps,
+                List.of(),
+                List.of(warning),
+                0);
+    }
+}

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow.plan;
+
+import dev.dunlin.clusterbus.model.ConfigItem;
+import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.controlplane.configuration.ConfigurationCopy;
+import dev.dunlin.controlplane.configuration.NodeConfiguration;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Info;
+import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.controlplane.workflow.journal.KnownNodes;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Adapts plans so that a node has the cluster's settings, users and function libraries before it serves clients.
+///
+/// Thread: the caller's; it asks the nodes and blocks.
+public record ConfigurationPlans(KnownNodes known, ClusterSnapshot snapshot) {
+    /// {@return the addresses of the primaries that have slots and answer}
+    public static List<HostPort> owners(ClusterSnapshot snapshot) {
+        return snapshot.answering(node -> !node.slots().isEmpty());
+    }
+
+    /// {@return the plan, with a first step that copies items of these kinds if the joining node lacks some}
+    ///
+    /// @param stored what the node gets anyway when it joins
+    public Plan joining(Plan plan, NodeProbe node, List<ConfigItem.Kind> kinds, StoredConfiguration stored)
+            throws Refused {
+        if (kinds.isEmpty()) {
+            return plan;
+        }
+        NodeConfiguration own = known.configurations(List.of(node.address())).get(node.address());
+        Map<HostPort, NodeConfiguration> primaries = known.configurations(owners(snapshot));
+        if (own == null || primaries.isEmpty()) {
+            throw new Refused(
+                    Refused.Code.UNREACHABLE,
+                    "the configuration of "
+                            + (own == null ? node.address() : "the primaries")
+                            + " cannot be read",
+                    "clusterctl check");
+        }
+        Set<ConfigItem> missing =
+                ConfigurationCopy.missing(primaries.values(), own, kinds).keySet();
+        if (Info.configurationVersion(node.info()) >= 0) {
+            missing.removeAll(stored.entries().keySet());
+        }
+        if (missing.isEmpty()) {
+            return plan;
+        }
+        var steps = new ArrayList<>(plan.steps());
+        steps.addFirst(new Step.CopyConfiguration(node.member(), kinds, ConfigItem.text(missing)));
+        return plan.withSteps(steps);
+    }
+
+    /// {@return the plan, in which the nodes of a shard that gives away all slots keep their roles}
+    ///
+    /// Otherwise they would each copy the data of another shard, and further moves to that shard would have to wait for them. The step
+    /// after the plan's last move must wait until all nodes agree.
+    public Plan keepingRoles(Plan plan) throws Refused {
+        var emptied =
+                plan.shards().stream()
+                        .filter(shard -> shard.slotsBefore() > 0 && shard.slotsAfter() == 0)
+                        .flatMap(shard ->
+                                snapshot
+                                        .topology()
+                                        .shardOf(
+                                                snapshot.topology()
+                                                        .node(shard.primary())
+                                                        .orElseThrow())
+                                        .stream())
+                        .toList();
+        Map<HostPort, NodeConfiguration> configurations =
+                known.configurations(snapshot.answering(emptied::contains));
+        var setting = new ConfigItem(ConfigItem.Kind.SETTING, Step.AllowReplicaMigration.NAME);
+        List<Step.Member> nodes =
+                SlotChanges.members(
+                        emptied.stream()
+                                .filter(node ->
+                                        Optional.ofNullable(node.address())
+                                                .map(configurations::get)
+                                                .filter(own ->
+                                                        "yes".equals(own.values().get(setting)))
+                                                .isPresent())
+                                .toList());
+        if (nodes.isEmpty()) {
+            return plan;
+        }
+        var steps = new ArrayList<>(plan.steps());
+        steps.add(
+                steps.lastIndexOf(plan.moves().getLast()) + 2,
+                new Step.AllowReplicaMigration(nodes, true));
+        steps.add(
+                steps.indexOf(plan.moves().getFirst()),
+                new Step.AllowReplicaMigration(nodes, false));
+        return plan.withSteps(steps);
+    }
+
+    /// {@return a warning for each joining node that cannot store the cluster's stored configuration}
+    public List<String> cannotStore(List<NodeProbe> joining) {
+        boolean anyStored =
+                snapshot.topology().nodes().stream()
+                        .anyMatch(node -> Info.configurationVersion(snapshot.infoOf(node)) > 0);
+        return joining.stream()
+                .filter(node -> anyStored && Info.configurationVersion(node.info()) < 0)
+                .map(node ->
+                        node.address()
+                                + " cannot store the configuration: it loses the copy at a restart, and clusterctl config, user and function are refused while it is a member")
+                .toList();
+    }
+
+    /// {@return a warning for each member that gets slots and lacks users or libraries of their source}
+    public List<String> warnings(Plan plan) {
+        var ends = new HashSet<NodeId>();
+        plan.moves()
+                .forEach(move ->
+                        ends.addAll(List.of(move.source().primary(), move.target().primary())));
+        Map<HostPort, NodeConfiguration> nodes =
+                known.configurations(snapshot.answering(node -> ends.contains(node.id())));
+        var lacking = new TreeMap<String, Set<ConfigItem>>();
+        for (Step.MigrateSlots move : plan.moves()) {
+            Optional<NodeConfiguration> source = address(move.source()).map(nodes::get);
+            Optional<NodeConfiguration> target = address(move.target()).map(nodes::get);
+            if (source.isPresent() && target.isPresent()) {
+                target.get()
+                        .lacks(source.get())
+                        .forEach(item ->
+                                lacking.computeIfAbsent(move.targetName(), _ -> new TreeSet<>())
+                                        .add(item));
+            }
+        }
+        return lacking.entrySet().stream()
+                .map(entry ->
+                        "clients may get errors from "
+                                + entry.getKey()
+                                + ", which lacks: "
+                                + ConfigItem.text(entry.getValue()))
+                .toList();
+    }
+
+    private Optional<HostPort> address(ShardRef shard) {
+        return snapshot.topology().node(shard.primary()).map(ClusterNode::address);
+    }
+}

@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow.plan;
+
+import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.nodeclient.AofDirective;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.Info;
+import dev.dunlin.controlplane.planner.PlacementPlanner;
+import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.Durability;
+import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.controlplane.topology.Place;
+import dev.dunlin.controlplane.topology.Topology;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Makes one cluster out of empty nodes: first slots, then epochs, introductions and replicas.
+///
+/// Slots and epochs come first, while each node is still alone: once nodes know each other, a claim
+/// needs agreement.
+///
+/// A lossless cluster gets its slots last, so that it accepts no write before it is lossless (ADR 53).
+public final class CreateCluster {
+    private CreateCluster() {}
+
+    /// Plans the cluster, and chooses the roles of the nodes.
+    public static Plan plan(List<NodeProbe> nodes, int replicas, Durability durability) throws Refused {
+        var places = new HashMap<HostPort, Place>();
+        nodes.forEach(node -> places.put(node.address(), node.place()));
+        try {
+            return plan(
+                    nodes,
+                    PlacementPlanner.place(
+                            nodes.stream().map(NodeProbe::address).toList(),
+                            replicas,
+                            address -> places.getOrDefault(address, Place.of(address))),
+                    durability);
+        } catch (IllegalArgumentException e) {
+            throw new Refused(
+                    Refused.Code.INVALID, String.valueOf(e.getMessage()), "clusterctl up --help");
+        }
+    }
+
+    public static Plan plan(
+            List<NodeProbe> nodes, PlacementPlanner.Placement placement, Durability durability)
+            throws Refused {
+        for (NodeProbe node : nodes) {
+            node.requireEmpty();
+        }
+        var warnings = new ArrayList<>(placement.warnings());
+        Optional<NodeProbe> older =
+                nodes.stream().filter(CreateCluster::needsSlotsFirst).findFirst();
+        boolean lossless = durability.lossless() && older.isEmpty();
+        if (lossless) {
+            requireLosslessPossible(nodes, placement, durability);
+        } else if (durability.lossless()) {
+            warnings.add(
+                    "the cluster is async until it is switched, because "
+                            + older.orElseThrow().address()
+                            + " is a redis-server or an older Dunlin");
+        }
+        var steps = new ArrayList<Step>();
+        var replicas = new ArrayList<Step.Member>();
+        long epoch = 0;
+        for (var shard : placement.shards()) {
+            Step.Member primary = member(nodes, shard.primary());
+            if (!lossless) {
+                steps.add(new Step.AssignSlots(primary, SlotSet.of(shard.slots())));
+            }
+            steps.add(new Step.SetEpoch(primary, ++epoch));
+            shard.replicas().forEach(replica -> replicas.add(member(nodes, replica)));
+        }
+        var members = nodes.stream().map(NodeProbe::member).toList();
+        steps.add(new Step.JoinNodes(members.subList(1, members.size()), members.getFirst()));
+        steps.addAll(
+                lossless
+                        ? losslessShards(nodes, placement.shards(), durability)
+                        : attachments(nodes, placement.shards()));
+        steps.add(new Step.AwaitAgreement());
+        if (!replicas.isEmpty()) {
+            steps.add(new Step.AwaitReplicas(replicas));
+        }
+        return plan(steps, nodes, placement.shards(), warnings);
+    }
+
+    /// Plans what is left to do for these lossless shards, which have no slots yet. Each of `nodes` is a member or blank.
+    public static Plan finish(
+            ClusterSnapshot snapshot,
+            List<NodeProbe> nodes,
+            List<PlacementPlanner.Shard> shards,
+            Durability durability)
+            throws Refused {
+        Topology topology = snapshot.topology();
+        var joining = new ArrayList<Step.Member>();
+        for (NodeProbe node : nodes) {
+            // A member with keys is not part of a creation.
+            if (topology.node(node.id()).isEmpty() || node.keys() > 0) {
+                node.requireEmpty();
+                joining.add(node.member());
+            }
+            requireAof(node);
+        }
+        var steps = new ArrayList<Step>();
+        if (!joining.isEmpty()) {
+            ClusterNode peer =
+                    topology.nodes().stream()
+                            .filter(node -> snapshot.answerOf(node).isPresent())
+                            .findFirst()
+                            .orElseThrow(() ->
+                                    new Refused(
+                                            Refused.Code.UNREACHABLE,
+                                            "no member is up to introduce the nodes to",
+                                            "clusterctl check"));
+            steps.add(new Step.JoinNodes(joining, SlotChanges.member(peer)));
+        }
+        steps.addAll(losslessShards(nodes, shards, durability));
+        return plan(steps, nodes, shards, List.of());
+    }
+
+    /// A primary is switched before it has replicas, because a switch waits for every node of its shard.
+    private static List<Step> losslessShards(
+            List<NodeProbe> nodes, List<PlacementPlanner.Shard> shards, Durability durability) {
+        var switches = new ArrayList<Step>();
+        var waits = new ArrayList<Step>();
+        var assignments = new ArrayList<Step>();
+        for (var shard : shards) {
+            Step.Member primary = member(nodes, shard.primary());
+            var ref = new ShardRef(primary.id(), List.of(primary.id()));
+            String name = primary.address().toString();
+            switches.add(new Step.SetDurability(ref, name, durability));
+            waits.add(new Step.AwaitInSync(ref, name));
+            assignments.add(new Step.AssignSlots(primary, SlotSet.of(shard.slots())));
+        }
+        return Stream.of(switches, attachments(nodes, shards), waits, assignments)
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Step> attachments(
+            List<NodeProbe> nodes, List<PlacementPlanner.Shard> shards) {
+        var steps = new ArrayList<Step>();
+        for (var shard : shards) {
+            for (HostPort replica : shard.replicas()) {
+                steps.add(
+                        new Step.AttachReplica(
+                                member(nodes, replica), member(nodes, shard.primary())));
+            }
+        }
+        return steps;
+    }
+
+    /// Earlier releases refuse ADDSLOTS in a lossless shard. They also lack this field of `INFO`.
+    private static boolean needsSlotsFirst(NodeProbe node) {
+        return AofDirective.of(node.info(), AofDirective.APPEND_ONLY).isEmpty();
+    }
+
+    private static void requireLosslessPossible(
+            List<NodeProbe> nodes, PlacementPlanner.Placement placement, Durability durability)
+            throws Refused {
+        if (nodes.size() < SwitchDurability.KEEPERS) {
+            throw SwitchDurability.impossible(
+                    "it needs " + SwitchDurability.KEEPERS + " nodes as keepers",
+                    "start more nodes, and name them all");
+        }
+        for (NodeProbe node : nodes) {
+            requireAof(node);
+        }
+        for (var shard : placement.shards()) {
+            if (1 + shard.replicas().size() < durability.copiesMin()) {
+                throw SwitchDurability.tooFewNodes(
+                        shard.primary().toString(),
+                        1 + shard.replicas().size(),
+                        durability.copiesMin());
+            }
+        }
+    }
+
+    private static void requireAof(NodeProbe node) throws Refused {
+        if (Info.number(node.info(), "aof_enabled", 0) != 1) {
+            throw SwitchDurability.impossible(
+                    node.address() + " has appendonly no", "start that node with appendonly yes");
+        }
+    }
+
+    private static Plan plan(
+            List<Step> steps,
+            List<NodeProbe> nodes,
+            List<PlacementPlanner.Shard> shards,
+            List<String> warnings) {
+        return Plan.of(
+                Plan.Kind.CREATE_CLUSTER,
+                Topology.EMPTY.fingerprint(),
+                steps,
+                shards.stream()
+                        .map(shard ->
+                                new Plan.ShardChange(
+                                        member(nodes, shard.primary()).id(),
+                                        shard.primary().toString(),
+                                        0,
+                                        shard.slots().count()))
+                        .toList(),
+                warnings,
+                0);
+    }
+
+    private static Step.Member member(List<NodeProbe> nodes, HostPort address) {
+        return nodes.stream()
+                .filter(node -> node.address().equals(address))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalStateException("the planner placed a node it was not given"))
+                .member();
+    }
+}

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow.plan;
+
+import dev.dunlin.clusterbus.model.NodeFlags;
+import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.controlplane.nodeclient.NodeClient;
+import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.controlplane.topology.Place;
+import dev.dunlin.controlplane.topology.Topology;
+import dev.dunlin.controlplane.workflow.Changes;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What a node that is to join says about itself.
+///
+/// @param knownNodes how many nodes it knows, itself included
+/// @param keys how many keys it holds
+/// @param slots how many slots it owns
+/// @param info its `INFO`
+public record NodeProbe(
+        HostPort address,
+        NodeId id,
+        int busPort,
+        int knownNodes,
+        long keys,
+        int slots,
+        Map<String, String> info) {
+    /// {@return what the node at `address` says}
+    ///
+    /// Throws [Refused] when it does not answer or is not a cluster node.
+    public static NodeProbe of(NodeClient client, HostPort address) throws Refused {
+        try {
+            var view = client.clusterNodes(address);
+            ClusterNode self =
+                    view.stream()
+                            .filter(node -> node.flags().isMyself())
+                            .findFirst()
+                            .orElseThrow(() ->
+                                    new Refused(
+                                            Refused.Code.PRECONDITION,
+                                            address + " does not list itself",
+                                            "clusterctl check"));
+            long keys = client.countKeys(address, SlotSet.ALL);
+            return new NodeProbe(
+                    address,
+                    self.id(),
+                    self.busPort(),
+                    view.size(),
+                    keys,
+                    self.slots().count(),
+                    client.info(address));
+        } catch (NodeException e) {
+            if (e.text().contains("cluster support disabled")) {
+                throw new Refused(
+                        Refused.Code.PRECONDITION,
+                        address + " runs without cluster support",
+                        "restart it with cluster-enabled yes");
+            }
+            if (e.reason() == NodeException.Reason.DENIED) {
+                throw Changes.denied(e);
+            }
+            if (e.reason() == NodeException.Reason.LOADING) {
+                throw new Refused(
+                        Refused.Code.PRECONDITION,
+                        address + " is still loading its data",
+                        "run the command again when it has loaded");
+            }
+            throw new Refused(
+                    Refused.Code.UNREACHABLE,
+                    "no answer from " + e.text(),
+                    e.adviceOr(
+                            "redis-cli -h " + address.host() + " -p " + address.port() + " ping"));
+        }
+    }
+
+    /// Throws [Refused] unless the node is empty and alone, so that joining can destroy nothing.
+    void requireEmpty() throws Refused {
+        String what = null;
+        if (knownNodes > 1) {
+            what = "belongs to a cluster of " + knownNodes + " nodes";
+        } else if (keys > 0) {
+            what = "holds " + keys + " keys";
+        } else if (slots > 0) {
+            what = "owns " + slots + " slots";
+        }
+        if (what != null) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    address + " is not empty: it " + what,
+                    "redis-cli -h "
+                            + address.host()
+                            + " -p "
+                            + address.port()
+                            + " cluster reset (after saving what you need)");
+        }
+    }
+
+    Step.Member member() {
+        return new Step.Member(id, address, busPort);
+    }
+
+    Place place() {
+        return Place.of(address, info);
+    }
+
+    /// Throws [Refused] unless the node can join this cluster.
+    void requireNew(Topology topology) throws Refused {
+        if (topology.node(id).isPresent()) {
+            throw new Refused(
+                    Refused.Code.PRECONDITION,
+                    address + " is in the cluster already",
+                    "clusterctl status");
+        }
+        requireEmpty();
+    }
+
+    /// {@return the node as a member without slots}
+    ///
+    /// @param primary the node that it replicates, or null
+    ClusterNode asMember(@Nullable NodeId primary) {
+        return new ClusterNode(
+                id,
+                address,
+                null,
+                busPort,
+                NodeFlags.of(primary == null ? NodeFlags.PRIMARY : NodeFlags.REPLICA),
+                primary,
+                0,
+                true,
+                SlotSet.EMPTY,
+                List.of());
+    }
+}

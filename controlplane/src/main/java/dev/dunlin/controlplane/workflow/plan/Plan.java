@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow.plan;
+
+import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.controlplane.load.Metric;
+import dev.dunlin.controlplane.topology.Sha256;
+import dev.dunlin.controlplane.workflow.journal.JournalCodec;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A planned change: what to do, in which order, and to which arrangement of the cluster.
+///
+/// The same request for the same arrangement gives the same plan with the same hash.
+///
+/// @param fingerprint that of the arrangement the plan was made for; the plan is refused when it
+///     has changed
+/// @param keysToMove keys in the slots that move, as counted when the plan was made
+/// @param bytesToMove an estimate of the memory that these keys take
+/// @param metric the load that the plan balances; null for none
+public record Plan(
+        Kind kind,
+        String fingerprint,
+        List<Step> steps,
+        List<ShardChange> shards,
+        List<String> warnings,
+        long keysToMove,
+        String hash,
+        long bytesToMove,
+        @Nullable Metric metric) {
+    // Rough rates of atomic slot migration on a small machine. ProgressMeter measures the real
+    // ones.
+    private static final double SECONDS_PER_MOVE = 0.5;
+    private static final double KEYS_PER_SECOND = 50_000;
+    private static final double BYTES_PER_SECOND = 50e6;
+
+    /// Copies the lists.
+    public Plan {
+        steps = List.copyOf(steps);
+        shards = List.copyOf(shards);
+        warnings = List.copyOf(warnings);
+    }
+
+    /// The kind of change.
+    public enum Kind {
+        CREATE_CLUSTER,
+        ADD_NODE,
+        REMOVE_NODE,
+        REBALANCE_SLOTS,
+        MIGRATE_SLOTS,
+        FAILOVER,
+        SET_DURABILITY,
+        ACCEPT_LOSS,
+        CHANGE_CONFIGURATION,
+        RESTART,
+        DRAIN,
+        UNCORDON,
+        REPLACE_NODE,
+        SCALE,
+        SPREAD_REPLICAS
+    }
+
+    /// How many slots one shard has before and after.
+    ///
+    /// @param loadBefore in the unit of the plan's metric; 0 without one
+    public record ShardChange(
+            NodeId primary,
+            String address,
+            int slotsBefore,
+            int slotsAfter,
+            double loadBefore,
+            double loadAfter) {
+        ShardChange(NodeId primary, String address, int slotsBefore, int slotsAfter) {
+            this(primary, address, slotsBefore, slotsAfter, 0, 0);
+        }
+    }
+
+    /// {@return the plan with its hash}
+    public static Plan of(
+            Kind kind,
+            String fingerprint,
+            List<Step> steps,
+            List<ShardChange> shards,
+            List<String> warnings,
+            long keysToMove) {
+        String text =
+                kind + "\n" + fingerprint + "\n" + JournalCodec.write(steps.toArray(Step[]::new));
+        String hash = Sha256.shortHex(text.getBytes(StandardCharsets.UTF_8));
+        return new Plan(kind, fingerprint, steps, shards, warnings, keysToMove, hash, 0, null);
+    }
+
+    /// {@return the same plan with other steps, and so with another hash}
+    public Plan withSteps(List<Step> changed) {
+        return of(kind, fingerprint, changed, shards, warnings, keysToMove)
+                .withLoad(metric, bytesToMove);
+    }
+
+    public Plan withWarnings(List<String> more) {
+        return new Plan(
+                kind,
+                fingerprint,
+                steps,
+                shards,
+                Stream.concat(warnings.stream(), more.stream()).toList(),
+                keysToMove,
+                hash,
+                bytesToMove,
+                metric);
+    }
+
+    public Plan withKeys(long keys) {
+        return new Plan(
+                kind, fingerprint, steps, shards, warnings, keys, hash, bytesToMove, metric);
+    }
+
+    public Plan withLoad(@Nullable Metric balanced, long bytes) {
+        return new Plan(
+                kind, fingerprint, steps, shards, warnings, keysToMove, hash, bytes, balanced);
+    }
+
+    /// {@return the steps of one type, in order}
+    public <T extends Step> List<T> stepsOf(Class<T> type) {
+        return steps.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    /// {@return the node with this id if it joins in this plan}
+    public Optional<Step.Member> joining(NodeId id) {
+        return stepsOf(Step.JoinNodes.class).stream()
+                .flatMap(join -> join.nodes().stream())
+                .filter(node -> node.id().equals(id))
+                .findFirst();
+    }
+
+    /// {@return roughly how long the moves take between Dunlin nodes, without a limit}
+    public double etaSeconds() {
+        return moves().size() * SECONDS_PER_MOVE
+                + keysToMove / KEYS_PER_SECOND
+                + bytesToMove / BYTES_PER_SECOND;
+    }
+
+    /// {@return its name, which follows from the hash}
+    public String id() {
+        return "plan-" + hash;
+    }
+
+    /// {@return the steps that move slots}
+    public List<Step.MigrateSlots> moves() {
+        return stepsOf(Step.MigrateSlots.class);
+    }
+
+    public int slotsToMove() {
+        return moves().stream().mapToInt(move -> move.slots().count()).sum();
+    }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow.plan;
+
+/// A change was refused before it started. Nothing has happened to the cluster.
+public final class Refused extends Exception {
+    /// Why, for programs.
+    public enum Code {
+        /// The request itself makes no sense.
+        INVALID,
+        /// No such node, plan or workflow.
+        NOT_FOUND,
+        /// The state of the cluster does not allow this.
+        PRECONDITION,
+        /// A node would get more data than its memory limit allows.
+        NO_ROOM,
+        /// The cluster has changed since the plan was made.
+        STALE_PLAN,
+        /// Another workflow is running.
+        BUSY,
+        /// No node answers.
+        UNREACHABLE,
+        /// The nodes want a password that the control plane does not have.
+        DENIED
+    }
+
+    private final Code code;
+    private final String nextCommand;
+
+    public Refused(Code code, String text, String nextCommand) {
+        super(text);
+        this.code = code;
+        this.nextCommand = nextCommand;
+    }
+
+    public Code code() {
+        return code;
+    }
+
+    /// {@return the command to run next; never empty}
+    public String nextCommand() {
+        return nextCommand;
+    }
+
+    /// {@return the message; never null}
+    public String text() {
+        return String.valueOf(getMessage());
+    }
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow.plan;
+
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.controlplane.workflow.Changes;
+import dev.dunlin.controlplane.workflow.journal.Cordons;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// A node or a host that an operator has named.
+///
+/// @param key the node's id, or the host
+/// @param name for people
+public record Target(String key, String name, List<ClusterNode> nodes) {
+    /// A host takes precedence over a node of the same name.
+    public static Target of(ClusterSnapshot snapshot, String text) throws Refused {
+        List<ClusterNode> onHost =
+                snapshot.topology().nodes().stream()
+                        .filter(node -> Cordons.isOnHost(snapshot, node, text))
+                        .sorted(Comparator.comparing(ClusterNode::name))
+                        .toList();
+        if (!onHost.isEmpty()) {
+            return new Target(text, "host " + text, onHost);
+        }
+        if (snapshot.topology().find(text).isEmpty()
+                && HostPort.parse(text) == null
+                && !text.matches("\\d+")) {
+            throw new Refused(
+                    Refused.Code.NOT_FOUND,
+                    "no node or host is called "
+                            + text
+                            + "; the hosts are "
+                            + snapshot.topology().nodes().stream()
+                                    .map(node -> snapshot.placeOf(node).host())
+                                    .distinct()
+                                    .sorted()
+                                    .limit(20)
+                                    .collect(Collectors.joining(", ")),
+                    "clusterctl status");
+        }
+        ClusterNode node = Changes.require(snapshot.topology(), text);
+        return new Target(node.id().value(), node.name(), List.of(node));
+    }
+}

@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.controlplane.workflow.run;
+
+import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
+import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
+import dev.dunlin.controlplane.nodeclient.NodeClient;
+import dev.dunlin.controlplane.nodeclient.NodeException;
+import dev.dunlin.controlplane.nodeclient.ShardDurability;
+import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.controlplane.workflow.journal.Failure;
+import dev.dunlin.controlplane.workflow.plan.ShardRef;
+import dev.dunlin.controlplane.workflow.plan.Step;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Carries out the steps of lossless mode, and releases nodes from the records of lossless shards.
+///
+/// Thread: that of the workflow.
+public final class DurabilitySteps {
+    private static final Logger LOG = LoggerFactory.getLogger(DurabilitySteps.class);
+
+    /// A command that has had no effect is repeated after this time.
+    private static final long REPEAT_NS = 1_000_000_000L;
+
+    /// A node that has just joined needs a moment to reach its keepers. For this long its refusal is not final.
+    private static final long GRACE_NS = 10_000_000_000L;
+
+    private final StepContext context;
+    private final long beganNs;
+    private long dueNs;
+
+    DurabilitySteps(StepContext context) {
+        this.context = context;
+        this.beganNs = context.pacer().nowNs();
+        this.dueNs = beganNs;
+    }
+
+    void enableAof(Step.EnableAof step)
+            throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        HostPort address = step.node().address();
+        context.await(
+                step.text(),
+                () -> {
+                    StepRunner.self(context, step.node());
+                    if (!step.appendfsync().isEmpty()) {
+                        context.client().setDirective(address, "appendfsync", step.appendfsync());
+                    }
+                    if (!"1".equals(context.client().info(address).get("aof_enabled"))) {
+                        context.client().setDirective(address, "appendonly", "yes");
+                    }
+                    return null;
+                });
+        context.await(
+                step.text(),
+                () -> {
+                    var info = context.client().info(address);
+                    return "1".equals(info.get("aof_rewrite_in_progress"))
+                                    || "1".equals(info.get("aof_rewrite_scheduled"))
+                            ? address + " is writing its append-only file"
+                            : null;
+                });
+    }
+
+    void setDurability(Step.SetDurability step)
+            throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        context.await(
+                step.text(),
+                () -> {
+                    ShardDurability shard = shard(context.snapshot(), step.shard());
+                    HostPort primary = shard == null ? null : shard.primary().address();
+                    if (shard == null || primary == null) {
+                        return "the shard has no primary that answers";
+                    }
+                    if (shard.has(step.durability())
+                            && (!shard.isLossless() || shard.atPrimary().holdsTerm())) {
+                        return null;
+                    }
+                    try {
+                        if (isDue()) {
+                            context.client().setDurability(primary, step.durability());
+                        }
+                    } catch (NodeException e) {
+                        if (e.reason() == NodeException.Reason.OTHER
+                                && context.pacer().nowNs() - beganNs < GRACE_NS) {
+                            return e.text();
+                        }
+                        throw e;
+                    }
+                    return primary + " has not switched yet";
+                });
+    }
+
+    void awaitInSync(Step.AwaitInSync step)
+            throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        context.await(
+                step.text(),
+                () -> {
+                    ClusterSnapshot snapshot = context.snapshot();
+                    ShardDurability shard = shard(snapshot, step.shard());
+                    if (shard == null) {
+                        return "the shard has no primary that answers";
+                    }
+                    return shard.missing().stream()
+                            .filter(node -> snapshot.answerOf(node).isPresent())
+                            .findFirst()
+                            .map(node -> node.name() + " is not in the in-sync set yet")
+                            .orElse(null);
+                });
+    }
+
+    void acceptLoss(Step.AcceptLoss step)
+            throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        HostPort address = step.node().address();
+        context.await(
+                step.text(),
+                () -> {
+                    if (leads(step.node())) {
+                        return null;
+                    }
+                    if (!DurabilityStatus.of(context.client().info(address)).hasRecord()) {
+                        return address + " does not have the record of its shard yet";
+                    }
+                    try {
+                        if (isDue()) {
+                            LOG.warn("accepting the loss of acknowledged writes node={}", address);
+                            context.client().acceptLoss(address);
+                        }
+                    } catch (NodeException e) {
+                        // The node refuses a second command once the first has had its effect.
+                        if (!leads(step.node())) {
+                            throw e;
+                        }
+                    }
+                    return address + " has not taken over yet";
+                });
+    }
+
+    private boolean leads(Step.Member node) throws NodeException, Failure.StepFailed {
+        boolean primary = StepRunner.self(context, node).isPrimary();
+        var status = DurabilityStatus.of(context.client().info(node.address()));
+        return primary && status.inSync() && status.holdsTerm();
+    }
+
+    private boolean isDue() {
+        long nowNs = context.pacer().nowNs();
+        if (nowNs - dueNs < 0) {
+            return false;
+        }
+        dueNs = nowNs + REPEAT_NS;
+        return true;
+    }
+
+    /// {@return the shard, or null while it has no primary that answers}
+    private static @Nullable ShardDurability shard(ClusterSnapshot snapshot, ShardRef shard) {
+        return shard.leader(snapshot.topology())
+                .filter(leader -> snapshot.answerOf(leader).isPresent())
+                .map(leader -> ShardDurability.of(snapshot, leader))
+                .orElse(null);
+    }
+
+    /// Asks the lossless ones of `shards` to do without `node`. A release expires, so it is repeated until the node has left.
+    ///
+    /// @return the shard that still needs the node, as text; null when none does
+    static @Nullable String release(NodeClient client, List<ShardDurability> shards, NodeId node)
+            throws NodeException {
+        String needed = null;
+        for (ShardDurability shard : shards) {
+            HostPort primary = shard.primary().address();
+            if (primary != null
+                    && shard.atPrimary().hasRecord()
+                    && !shard.primary().id().equals(node)) {
+                try {
+                    client.release(primary, node);
+                } catch (NodeException e) {
+                    // That primary has forgotten the node already.
+                    if (e.reason() != NodeException.Reason.UNKNOWN_NODE) {
+                        throw e;
+                    }
+                }
+            }
+            if (shard.hasSlots() && shard.newest().names(node)) {
+                needed = "it is still a member or keeper of the shard of " + shard.primary().name();
+            }
+        }
+        return needed;
+    }
+
+    /// Waits until neither end of a failed migration has an unfinished one. Until then the migration may still complete.
+    ///
+    /// @return whether it had to wait
+    public static boolean awaitFinalOwners(StepContext context, Step.MigrateSlots step)
+            throws Failure.StepFailed, Failure.StepCancelled, InterruptedException {
+        int[] polls = {0};
+        context.await(
+                step.text(),
+                () -> {
+                    polls[0]++;
+                    ClusterSnapshot snapshot = context.snapshot();
+                    for (ShardRef end : List.of(step.source(), step.target())) {
+                        ShardDurability shard = shard(snapshot, end);
+                        if (shard == null
+                                || (shard.isLossless() && !shard.atPrimary().holdsTerm())) {
+                            return "one of the two shards is stopped, so the owner of the slots is not final";
+                        }
+                        if (shard.atPrimary().migrations() > 0) {
+                            return shard.primary().name()
+                                    + " has an unfinished migration, so the owner of the slots is not final";
+                        }
+                    }
+                    return null;
+                });
+        return polls[0] > 1;
+    }
+}
