@@ -16,18 +16,22 @@
   </licenses>
 
   <modules>
+    <module>tools/testkit</module>
+    <module>libs/base</module>
+    <module>libs/formats</module>
+    <module>libs/store</module>
+    <module>libs/lua</module>
     <module>clusterbus</module>
-    <module>formats</module>
     <module>node</module>
-    <module>testing</module>
+    <module>sdk/test</module>
     <module>controlplane</module>
-    <module>backup</module>
+    <module>libs/backup</module>
     <module>cli</module>
-    <module>testcontainers</module>
+    <module>sdk/testcontainers</module>
     <module>chaos-tests</module>
-    <module>benchmarks</module>
+    <module>tools/benchmarks</module>
     <module>deploy</module>
-    <module>bom</module>
+    <module>sdk/bom</module>
   </modules>
 
   <properties>
@@ -103,6 +107,26 @@
         <version>${protobuf.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.dunlin</groupId>
+        <artifactId>dunlin-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dunlin</groupId>
+        <artifactId>dunlin-base</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dunlin</groupId>
+        <artifactId>dunlin-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dunlin</groupId>
+        <artifactId>dunlin-lua</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.dunlin</groupId>

@@ -19,6 +19,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.dunlin</groupId>
+      <artifactId>dunlin-base</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.dunlin</groupId>
       <artifactId>dunlin-controlplane</artifactId>
       <!-- Only a control plane inside of Kubernetes talks to it, and that one has the image's libraries. -->
       <exclusions>
@@ -68,6 +72,11 @@
       <groupId>dev.dunlin</groupId>
       <artifactId>dunlin-backup</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.dunlin</groupId>
+      <artifactId>dunlin-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -115,18 +124,6 @@
         </property>
       </activation>
       <dependencies>
-        <dependency>
-          <groupId>dev.dunlin</groupId>
-          <artifactId>dunlin-clusterbus</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
         <!-- Tests start nodes, so `-pl cli -am` must build the node. Its native transports must stay off the class path. -->
         <dependency>
           <groupId>dev.dunlin</groupId>

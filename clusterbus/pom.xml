@@ -20,6 +20,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.dunlin</groupId>
+      <artifactId>dunlin-base</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-buffer</artifactId>
     </dependency>
@@ -40,8 +44,8 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
+      <groupId>dev.dunlin</groupId>
+      <artifactId>dunlin-testkit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -14,14 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.dunlin</groupId>
-      <artifactId>dunlin-clusterbus</artifactId>
-      <!-- Only clusterbus.model and clusterbus.tls are used here; its transport stays with the nodes. -->
-      <exclusions>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>dunlin-base</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -119,6 +112,11 @@
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
       <version>${prometheus.version}</version>
     </dependency>
+    <dependency>
+      <groupId>dev.dunlin</groupId>
+      <artifactId>dunlin-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -168,30 +166,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- Ports and certificates for tests; the launchers build without any tests, so there is no such jar then. -->
-    <profile>
-      <id>testkit</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>dev.dunlin</groupId>
-          <artifactId>dunlin-clusterbus</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -20,10 +20,9 @@
   </properties>
 
   <dependencies>
-    <!-- For reading certificates. -->
     <dependency>
       <groupId>dev.dunlin</groupId>
-      <artifactId>dunlin-clusterbus</artifactId>
+      <artifactId>dunlin-base</artifactId>
     </dependency>
 
     <!-- For the RESP client. -->
@@ -72,6 +71,11 @@
       <groupId>com.marcnuri.helm-java</groupId>
       <artifactId>helm-java</artifactId>
       <version>${helm-java.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.dunlin</groupId>
+      <artifactId>dunlin-testkit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -154,29 +158,6 @@
   </build>
 
   <profiles>
-    <!-- Ports for tests; build-image builds without any tests, so there is no such jar then. -->
-    <profile>
-      <id>testkit</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>dev.dunlin</groupId>
-          <artifactId>dunlin-clusterbus</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
     <profile>
       <id>docker</id>
       <activation>

@@ -19,15 +19,23 @@
   <dependencies>
     <dependency>
       <groupId>dev.dunlin</groupId>
+      <artifactId>dunlin-base</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.dunlin</groupId>
+      <artifactId>dunlin-store</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.dunlin</groupId>
+      <artifactId>dunlin-lua</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.dunlin</groupId>
       <artifactId>dunlin-clusterbus</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.dunlin</groupId>
       <artifactId>dunlin-formats</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.dynatrace.hash4j</groupId>
-      <artifactId>hash4j</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.re2j</groupId>
@@ -144,6 +152,11 @@
       <artifactId>jedis</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.dunlin</groupId>
+      <artifactId>dunlin-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -182,7 +195,7 @@
   </build>
 
   <profiles>
-    <!-- Tests use the test kits of clusterbus and formats; the launchers build without any tests, so there are no such jars then. -->
+    <!-- Tests use the simulator of clusterbus and the sample files of formats; the launchers build without any tests, so there are no such jars then. -->
     <profile>
       <id>testkit</id>
       <activation>

@@ -8,11 +8,12 @@ project_version() {
 
 # The modules whose sources are in a module's jar and target/lib.
 sources_of() {
+  node="libs/base libs/formats libs/store libs/lua clusterbus node"
   case $1 in
-    node) echo "clusterbus formats node" ;;
-    cli) echo "clusterbus formats controlplane backup cli" ;;
-    chaos-tests) echo "testcontainers chaos-tests" ;;
-    *) echo "clusterbus formats node $1" ;;
+    node) echo "$node" ;;
+    cli) echo "libs/base libs/formats controlplane libs/backup cli" ;;
+    chaos-tests) echo "sdk/testcontainers chaos-tests" ;;
+    *) echo "$node $1" ;;
   esac
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli;
 
-import dev.dunlin.clusterbus.tls.TlsMaterial;
+import dev.dunlin.base.secrets.TlsMaterial;
 import org.jspecify.annotations.Nullable;
 
 /// The token and the TLS settings that clusterctl uses for a control plane.

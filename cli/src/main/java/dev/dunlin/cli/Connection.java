@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli;
 
-import dev.dunlin.clusterbus.tls.TlsMaterial;
+import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.base.secrets.TlsMaterial;
 import dev.dunlin.controlplane.InProcessControlPlane;
-import dev.dunlin.controlplane.secrets.NodeLogin;
 import dev.dunlin.controlplane.v1.CheckServiceGrpc;
 import dev.dunlin.controlplane.v1.ClusterServiceGrpc;
 import dev.dunlin.controlplane.v1.ConfigurationServiceGrpc;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus;
 
+import dev.dunlin.base.Invariant;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.config.ConfigurationStamp;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.ClusterEngine;
 import dev.dunlin.clusterbus.engine.CommandResult;
@@ -9,9 +12,6 @@ import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.Event;
 import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.ConfigurationStamp;
-import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.store.NodesConfFile;
 import dev.dunlin.clusterbus.transport.BusLink;
 import dev.dunlin.clusterbus.transport.BusLinkListener;

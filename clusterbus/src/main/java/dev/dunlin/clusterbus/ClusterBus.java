@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus;
 
+import dev.dunlin.base.Invariant;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.ClusterEngine;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.Event;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.PersistedState;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.clusterbus.store.NodesConfFile;
 import dev.dunlin.clusterbus.transport.BusNetwork;

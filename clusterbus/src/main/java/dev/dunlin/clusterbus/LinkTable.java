@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus;
 
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.engine.LinkId;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.transport.BusLink;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus;
 
-import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.base.cluster.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /// One connection of the bus at one instant: an element of `CLUSTER LINKS`.

@@ -17,23 +17,13 @@ import java.util.UUID;
         importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String ROOT = "dev.dunlin.clusterbus";
+    private static final String BASE = "dev.dunlin.base";
     private static final String MODEL = ROOT + ".model..";
     private static final String WIRE = ROOT + ".wire..";
     private static final String ENGINE = ROOT + ".engine..";
     private static final String STORE = ROOT + ".store..";
     private static final String TRANSPORT = ROOT + ".transport..";
 
-    @ArchTest
-    static final ArchRule MODULE =
-            noClasses()
-                    .should()
-                    .dependOnClassesThat()
-                    .resideInAnyPackage(
-                            "dev.dunlin.node..",
-                            "dev.dunlin.controlplane..",
-                            "dev.dunlin.cli..",
-                            "dev.dunlin.chaos..")
-                    .because("the bus is used by the other modules and knows none of them");
 
     @ArchTest
     static final ArchRule MODEL_IS_THE_GROUND =
@@ -43,7 +33,7 @@ class ArchitectureTest {
                     .should()
                     .onlyDependOnClassesThat()
                     .resideInAnyPackage(
-                            MODEL, "java.lang..", "java.util..", "java.nio..", "org.jspecify..")
+                            BASE, BASE + ".cluster", BASE + ".config", MODEL, "java.lang..", "java.util..", "java.nio..", "org.jspecify..")
                     .because("words that every module shares must not drag anything along");
 
     @ArchTest
@@ -68,9 +58,19 @@ class ArchitectureTest {
                     .should()
                     .onlyDependOnClassesThat()
                     .resideInAnyPackage(
-                            ENGINE, MODEL, WIRE, "java.lang..", "java.util..", "org.jspecify..")
+                            BASE, BASE + ".cluster", BASE + ".config", ENGINE, MODEL, WIRE, "java.lang..", "java.util..", "org.jspecify..")
                     .because(
                             "the rules run in production and in the simulator, so they must not reach for anything");
+
+    @ArchTest
+    static final ArchRule THE_RULES_ARE_PRIVATE_TO_THE_ENGINE =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackage(ENGINE)
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage(ROOT + ".engine.*..")
+                    .because("they are public only for each other");
 
     @ArchTest
     static final ArchRule ENGINE_IS_PURE =

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane;
 
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.controlplane.console.ConsoleOptions;
 import dev.dunlin.controlplane.console.ConsoleServer;
 import dev.dunlin.controlplane.console.JsonGateway;
@@ -36,9 +38,7 @@ import dev.dunlin.controlplane.observe.WorkflowMetrics;
 import dev.dunlin.controlplane.reconcile.Layout;
 import dev.dunlin.controlplane.reconcile.Platform;
 import dev.dunlin.controlplane.reconcile.Reconciler;
-import dev.dunlin.controlplane.secrets.NodeLogin;
 import dev.dunlin.controlplane.secrets.Renewals;
-import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.PlanCache;
 import dev.dunlin.controlplane.workflow.journal.KnownNodes;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane;
 
-import dev.dunlin.clusterbus.tls.SmallFile;
-import dev.dunlin.clusterbus.tls.TlsMaterial;
+import dev.dunlin.base.file.SmallFile;
+import dev.dunlin.base.secrets.TlsMaterial;
 import dev.dunlin.controlplane.access.AccessRules;
 import dev.dunlin.controlplane.access.Role;
 import dev.dunlin.controlplane.access.Tokens;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane;
 
-import dev.dunlin.controlplane.secrets.NodeLogin;
-import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.controlplane.v1.Plan;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane;
 
-import dev.dunlin.clusterbus.tls.TlsFiles;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.controlplane.access.Role;
 import dev.dunlin.controlplane.console.ConsoleOptions;
 import dev.dunlin.controlplane.reconcile.Layout;
-import dev.dunlin.controlplane.secrets.NodeLogin;
 import dev.dunlin.controlplane.topology.Durability;
-import dev.dunlin.controlplane.topology.HostPort;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -12,17 +12,6 @@ import com.tngtech.archunit.lang.ArchRule;
 
 @AnalyzeClasses(packages = "dev.dunlin.controlplane", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
-    @ArchTest
-    static final ArchRule ONLY_THE_MODEL_OF_THE_BUS =
-            noClasses()
-                    .should()
-                    .dependOnClassesThat()
-                    .resideInAnyPackage(
-                            "dev.dunlin.clusterbus.engine..",
-                            "dev.dunlin.clusterbus.wire..",
-                            "dev.dunlin.clusterbus.transport..",
-                            "dev.dunlin.node..")
-                    .because("the control plane talks to nodes from outside, in Redis's protocol");
 
     @ArchTest
     static final ArchRule THE_PLANNER_IS_PURE =
@@ -32,7 +21,7 @@ class ArchitectureTest {
                     .should()
                     .onlyDependOnClassesThat()
                     .resideInAnyPackage(
-                            "dev.dunlin.clusterbus.model..",
+                            "dev.dunlin.base", "dev.dunlin.base.cluster", "dev.dunlin.base.config",
                             "dev.dunlin.controlplane.configuration..",
                             "dev.dunlin.controlplane.planner..",
                             "dev.dunlin.controlplane.topology..",

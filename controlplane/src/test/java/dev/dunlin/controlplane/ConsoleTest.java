@@ -5,8 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.clusterbus.testkit.Authority;
-import dev.dunlin.clusterbus.tls.TlsFiles;
+import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.controlplane.v1.ClusterServiceGrpc;
 import dev.dunlin.controlplane.v1.ConfigurationServiceGrpc;
 import dev.dunlin.controlplane.v1.DurabilityServiceGrpc;
@@ -15,6 +14,7 @@ import dev.dunlin.controlplane.v1.MaintenanceServiceGrpc;
 import dev.dunlin.controlplane.v1.NodeServiceGrpc;
 import dev.dunlin.controlplane.v1.PlanServiceGrpc;
 import dev.dunlin.controlplane.v1.WorkflowServiceGrpc;
+import dev.dunlin.testkit.Authority;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

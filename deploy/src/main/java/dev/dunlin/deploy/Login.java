@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.deploy;
 
-import dev.dunlin.clusterbus.tls.SmallFile;
-import dev.dunlin.clusterbus.tls.TlsFiles;
+import dev.dunlin.base.file.SmallFile;
+import dev.dunlin.base.secrets.TlsFiles;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package dev.dunlin.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Authority;
-import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.testkit.Authority;
+import dev.dunlin.testkit.Ports;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;

@@ -28,12 +28,13 @@ import java.util.concurrent.TimeUnit;
 
 /// Which package may depend on which. Think hard before you change a rule here: each one keeps a part of the node readable, and
 /// testable, without the rest.
-@AnalyzeClasses(packages = "dev.dunlin.node", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(packages = {"dev.dunlin.node", "dev.dunlin.store", "dev.dunlin.lua"}, importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String ROOT = "dev.dunlin.node";
-    private static final String ALL = ROOT + "..";
-    private static final String OFFHEAP = ROOT + ".offheap..";
-    private static final String KEYSPACE = ROOT + ".keyspace..";
+    private static final String STORE = "dev.dunlin.store";
+    private static final String[] ALL = {ROOT + "..", STORE + "..", "dev.dunlin.lua.."};
+    private static final String OFFHEAP = STORE + ".offheap..";
+    private static final String KEYSPACE = STORE + ".keyspace..";
     private static final String ENGINE = ROOT + ".command";
 
     /// The sub-packages on which the engine builds.
@@ -51,7 +52,7 @@ class ArchitectureTest {
                     .and(not(resideInAnyPackage(ABOVE_ENGINE)));
 
     private static final String DURABILITY = ROOT + ".durability";
-    private static final String ENCODING = ROOT + ".value.encoding";
+    private static final String ENCODING = STORE + ".value.encoding";
     private static final String GENERIC = ROOT + ".command.generic..";
     private static final String CONFIG = ROOT + ".config";
     private static final String SERVER = ROOT + ".server..";
@@ -92,7 +93,7 @@ class ArchitectureTest {
             noClasses()
                     .that()
                     .resideInAnyPackage(
-                            ROOT + ".value..",
+                            
                             ROOT + ".resp..",
                             ROOT + ".persistence..",
                             ROOT + ".replication..",
@@ -122,7 +123,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule ENCODINGS_KNOW_NO_TYPE =
-            knowsOnly(ENCODING, ENCODING, OFFHEAP, ROOT + ".resp")
+            knowsOnly(ENCODING, ENCODING, OFFHEAP)
                     .because("several types and the file formats share them");
 
     @ArchTest
@@ -211,8 +212,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule ONLY_THE_BUDGET_MEASURES_THE_HEAP =
             noClasses()
-                    .that()
-                    .resideOutsideOfPackage(ROOT + ".heap")
+                    
                     .should()
                     .accessTargetWhere(
                             describe(
@@ -345,7 +345,7 @@ class ArchitectureTest {
 
     private static boolean isRule(JavaClass subject) {
         String name = outermost(subject).getName();
-        return name.endsWith("Rules") || RULES.contains(name.substring(ROOT.length() + 1));
+        return name.endsWith("Rules") || RULES.contains(name.replace(ROOT + ".", ""));
     }
 
     /// Clocks, threads and unseeded randomness that are not a whole package.
@@ -420,7 +420,7 @@ class ArchitectureTest {
     static final ArchRule LUA_LIBRARIES_COUNT_THEIR_MEMORY =
             noClasses()
                     .that()
-                    .resideInAPackage(ROOT + ".lua.library")
+                    .resideInAPackage("dev.dunlin.lua.library")
                     .should()
                     .accessTargetWhere(
                             describe(
@@ -435,7 +435,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NO_CYCLES =
-            slices().matching(ROOT + ".(**)")
+            slices().matching("dev.dunlin.(**)")
                     .should()
                     .beFreeOfCycles()
                     .because("a reader must be able to start somewhere");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command;
 
+import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ClientCredentials;
 import dev.dunlin.cli.Connection;
@@ -19,7 +20,6 @@ import dev.dunlin.cli.local.ClusterState;
 import dev.dunlin.cli.local.LocalCluster;
 import dev.dunlin.cli.local.WaitNotes;
 import dev.dunlin.cli.output.Document;
-import dev.dunlin.controlplane.secrets.NodeLogin;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.CreateClusterRequest;
 import dev.dunlin.controlplane.v1.DurabilityMode;

@@ -3,6 +3,7 @@ package dev.dunlin.cli.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.secrets.Passwords;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.ExitCode;
@@ -12,7 +13,6 @@ import dev.dunlin.cli.command.session.ChangeFlow;
 import dev.dunlin.cli.command.session.Session;
 import dev.dunlin.cli.command.session.StoredItems;
 import dev.dunlin.cli.output.Words;
-import dev.dunlin.controlplane.secrets.Passwords;
 import dev.dunlin.controlplane.v1.ChangeConfigurationRequest;
 import dev.dunlin.controlplane.v1.ConfigurationItem;
 import dev.dunlin.controlplane.v1.ItemKind;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
+import dev.dunlin.base.file.SmallFile;
+import dev.dunlin.base.secrets.Passwords;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ClientCredentials;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.clusterbus.tls.SmallFile;
 import dev.dunlin.controlplane.access.Tokens;
-import dev.dunlin.controlplane.secrets.Passwords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

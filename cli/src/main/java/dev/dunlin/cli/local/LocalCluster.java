@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
+import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.ForeignProgram;
-import dev.dunlin.controlplane.secrets.NodeLogin;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.backup.run.Resources;
 import dev.dunlin.cli.ClusterCtl;
-import dev.dunlin.clusterbus.testkit.Authority;
-import dev.dunlin.clusterbus.testkit.Await;
-import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.testkit.Authority;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dunlin.backup.run.Resources;
+import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.cli.Cli;
-import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.clusterbus.testkit.Await;
-import dev.dunlin.clusterbus.testkit.InstalledServers;
-import dev.dunlin.clusterbus.testkit.NodeProgram;
-import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.clusterbus.testkit.RespClient;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.InstalledServers;
+import dev.dunlin.testkit.NodeProgram;
+import dev.dunlin.testkit.Ports;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

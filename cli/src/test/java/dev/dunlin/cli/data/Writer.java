@@ -2,7 +2,7 @@
 package dev.dunlin.cli.data;
 
 import dev.dunlin.backup.run.Parallel;
-import dev.dunlin.clusterbus.testkit.Await;
+import dev.dunlin.testkit.Await;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.concurrent.Executors;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
-import dev.dunlin.clusterbus.testkit.NodeProgram;
+import dev.dunlin.testkit.NodeProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.dunlin.cli.ExitCode;
-import dev.dunlin.clusterbus.testkit.Await;
 import dev.dunlin.clusterbus.testkit.RespClient;
+import dev.dunlin.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

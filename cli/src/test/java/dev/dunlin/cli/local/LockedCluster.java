@@ -3,9 +3,9 @@ package dev.dunlin.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Authority;
-import dev.dunlin.clusterbus.testkit.Await;
-import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.testkit.Authority;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

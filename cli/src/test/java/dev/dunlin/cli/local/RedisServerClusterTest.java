@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
-import dev.dunlin.clusterbus.testkit.Repetition;
+import dev.dunlin.testkit.Repetition;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package dev.dunlin.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Await;
-import dev.dunlin.clusterbus.testkit.Repetition;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Repetition;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.nio.file.Files;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.ShardId;
 import dev.dunlin.clusterbus.engine.failover.FailureDetection;
 import dev.dunlin.clusterbus.engine.failover.ManualFailover;
 import dev.dunlin.clusterbus.engine.membership.Blacklist;
@@ -12,9 +15,6 @@ import dev.dunlin.clusterbus.engine.slots.Epochs;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.NodeAddress;
-import dev.dunlin.clusterbus.model.NodeFlags;
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.ShardId;
 import java.util.List;
 
 /// The CLUSTER subcommands about nodes, roles and epochs. Error texts are Redis's.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine;
 
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.failover.ManualFailover;
 import dev.dunlin.clusterbus.engine.failover.WriteLease;
 import dev.dunlin.clusterbus.engine.lossless.LosslessMode;
@@ -8,9 +10,7 @@ import dev.dunlin.clusterbus.engine.state.ClusterState;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;

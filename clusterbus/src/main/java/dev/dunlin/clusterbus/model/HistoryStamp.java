@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
+import dev.dunlin.base.cluster.Ids;
+import dev.dunlin.base.cluster.ShardId;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 

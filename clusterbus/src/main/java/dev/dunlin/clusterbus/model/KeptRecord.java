@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
+import dev.dunlin.base.cluster.ShardId;
 import org.jspecify.annotations.Nullable;
 
 /// What one node stores about one shard in lossless mode. Every node stores this, but only that of the shard's keepers counts for a majority.

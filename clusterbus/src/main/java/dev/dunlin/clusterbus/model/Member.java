@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
+import dev.dunlin.base.cluster.NodeId;
+
 /// A member of an in-sync set: a node together with one copy of its data.
 ///
 /// @param incarnation a random positive number. The node takes a new one whenever it may have lost a write that it has

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
+import dev.dunlin.base.Invariant;
+
 /// How many bus messages of each type were sent and received, by the type's number on the wire.
 public final class MessageCounts {
     /// Numbers 0 to 10 are in use.

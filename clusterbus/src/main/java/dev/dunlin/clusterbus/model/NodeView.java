@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
+import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.ShardId;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.config.ConfigurationStamp;
 import org.jspecify.annotations.Nullable;
 
 /// One node as this node sees it: a line of `CLUSTER NODES` and more.

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
+import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.ShardId;
+import dev.dunlin.base.cluster.SlotSet;
 import org.jspecify.annotations.Nullable;
 
 /// One line of nodes.conf.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
+import dev.dunlin.base.cluster.OpenSlot;
 import java.util.List;
 
 /// Everything a node must not forget about the cluster: the content of nodes.conf.

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.model;
 
+import dev.dunlin.base.cluster.ShardId;
+import dev.dunlin.base.cluster.SlotSet;
+
 /// One shard's state of an unfinished slot migration in lossless mode (ADR 37).
 ///
 /// @param id the version of the source's first record with this migration

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.store;
 
+import dev.dunlin.base.cluster.OpenSlot;
+import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.KeptRecordText;
 import dev.dunlin.clusterbus.model.NodeAddress;
-import dev.dunlin.clusterbus.model.OpenSlot;
 import dev.dunlin.clusterbus.model.PersistedNode;
 import dev.dunlin.clusterbus.model.PersistedState;
-import dev.dunlin.clusterbus.model.SlotRange;
 import java.util.stream.Collectors;
 
 /// The text of nodes.conf.

@@ -3,8 +3,8 @@ package dev.dunlin.clusterbus.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.clusterbus.tls.SmallFile;
+import dev.dunlin.base.Invariant;
+import dev.dunlin.base.file.SmallFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -20,8 +20,8 @@ import static dev.dunlin.clusterbus.wire.FrameLayout.UPDATE_SLOTS_AT;
 import static dev.dunlin.clusterbus.wire.FrameLayout.VERSION;
 import static dev.dunlin.clusterbus.wire.FrameLayout.VERSION_AT;
 
+import dev.dunlin.base.Invariant;
 import dev.dunlin.clusterbus.model.Bytes;
-import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;

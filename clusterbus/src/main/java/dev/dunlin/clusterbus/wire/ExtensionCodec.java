@@ -8,15 +8,15 @@ import static dev.dunlin.clusterbus.wire.FrameLayout.EXTENSION_TYPE_AT;
 import static dev.dunlin.clusterbus.wire.FrameLayout.ID_BYTES;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.ShardId;
+import dev.dunlin.base.config.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClientEndpoints.PortPair;
-import dev.dunlin.clusterbus.model.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.ExternalAddress;
 import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.wire.ext.ConfigurationExt;
 import dev.dunlin.clusterbus.wire.ext.EndpointsExt;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;

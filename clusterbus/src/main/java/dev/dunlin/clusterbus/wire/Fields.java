@@ -3,9 +3,9 @@ package dev.dunlin.clusterbus.wire;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.NodeAddress;
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.SlotSet;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 

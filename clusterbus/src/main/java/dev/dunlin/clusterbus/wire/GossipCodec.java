@@ -10,7 +10,7 @@ import static dev.dunlin.clusterbus.wire.FrameLayout.GOSSIP_PONG_RECEIVED_AT;
 import static dev.dunlin.clusterbus.wire.FrameLayout.GOSSIP_PORT_AT;
 import static dev.dunlin.clusterbus.wire.FrameLayout.GOSSIP_SECONDARY_PORT_AT;
 
-import dev.dunlin.clusterbus.model.NodeFlags;
+import dev.dunlin.base.cluster.NodeFlags;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;

@@ -21,7 +21,7 @@ import static dev.dunlin.clusterbus.wire.FrameLayout.STATE_FAIL;
 import static dev.dunlin.clusterbus.wire.FrameLayout.STATE_OK;
 import static dev.dunlin.clusterbus.wire.FrameLayout.VERSION;
 
-import dev.dunlin.clusterbus.model.NodeFlags;
+import dev.dunlin.base.cluster.NodeFlags;
 import io.netty.buffer.ByteBuf;
 
 /// Reads and writes the normal header.

@@ -3,13 +3,13 @@ package dev.dunlin.clusterbus.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.ShardId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.CommitTracker.Stall;
 import dev.dunlin.clusterbus.model.InSyncView;
 import dev.dunlin.clusterbus.model.Member;
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.model.ShardRecord;
-import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -3,12 +3,12 @@ package dev.dunlin.clusterbus.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.ShardId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.EngineHarness.Peer;
 import dev.dunlin.clusterbus.model.Bytes;
-import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.ShardId;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
 import dev.dunlin.clusterbus.wire.Gossip;
 import dev.dunlin.clusterbus.wire.GossipEntry;

@@ -3,10 +3,10 @@ package dev.dunlin.clusterbus.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.EngineHarness.Peer;
 import dev.dunlin.clusterbus.model.NodeAddress;
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.Gossip;
 import dev.dunlin.clusterbus.wire.Meet;
 import dev.dunlin.clusterbus.wire.Ping;

@@ -3,8 +3,8 @@ package dev.dunlin.clusterbus.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.clusterbus.engine.ClusterCommand.FailoverMode;
-import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
 import dev.dunlin.clusterbus.wire.MessageFlags;

@@ -3,10 +3,10 @@ package dev.dunlin.clusterbus.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.slots.SlotOwnership;
 import dev.dunlin.clusterbus.engine.slots.SlotOwnership.Claim;
 import dev.dunlin.clusterbus.model.NodeAddress;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.Update;
 import org.junit.jupiter.api.Test;
 

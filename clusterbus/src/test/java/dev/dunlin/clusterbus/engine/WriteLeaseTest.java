@@ -3,9 +3,9 @@ package dev.dunlin.clusterbus.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.model.NodeFlags;
-import dev.dunlin.clusterbus.model.SlotRange;
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.SlotRange;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.WriteLeaseView;
 import dev.dunlin.clusterbus.wire.FailoverAuthRequest;
 import dev.dunlin.clusterbus.wire.MessageFlags;

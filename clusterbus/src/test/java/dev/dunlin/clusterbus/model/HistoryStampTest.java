@@ -3,7 +3,9 @@ package dev.dunlin.clusterbus.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Seeds;
+import dev.dunlin.base.cluster.Ids;
+import dev.dunlin.base.cluster.ShardId;
+import dev.dunlin.testkit.Seeds;
 import org.junit.jupiter.api.Test;
 
 class HistoryStampTest {

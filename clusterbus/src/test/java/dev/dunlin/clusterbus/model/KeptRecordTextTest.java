@@ -4,7 +4,7 @@ package dev.dunlin.clusterbus.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.testkit.RandomMessages;
-import dev.dunlin.clusterbus.testkit.Seeds;
+import dev.dunlin.testkit.Seeds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

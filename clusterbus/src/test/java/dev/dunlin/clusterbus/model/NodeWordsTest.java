@@ -4,6 +4,10 @@ package dev.dunlin.clusterbus.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.base.Invariant;
+import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.ShardId;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 

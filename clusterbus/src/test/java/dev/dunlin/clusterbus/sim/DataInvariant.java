@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.sim;
 
-import dev.dunlin.clusterbus.model.ShardId;
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.ShardId;
+import dev.dunlin.base.cluster.SlotSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,7 @@ import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.ClusterCommand.FailoverMode;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.model.ClusterHealth;
-import dev.dunlin.clusterbus.testkit.Seeds;
+import dev.dunlin.testkit.Seeds;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 

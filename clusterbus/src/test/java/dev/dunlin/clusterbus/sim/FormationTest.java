@@ -3,14 +3,14 @@ package dev.dunlin.clusterbus.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeAddress;
-import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.clusterbus.model.SlotRange;
-import dev.dunlin.clusterbus.testkit.Repetition;
+import dev.dunlin.testkit.Repetition;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,8 +4,8 @@ package dev.dunlin.clusterbus.sim;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.model.Location;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import java.util.List;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.sim;
 
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
-import dev.dunlin.clusterbus.model.SlotSet;
 
 /// What an operator's tools do key by key: `redis-cli --cluster reshard` for one slot, and `redis-cli --cluster fix`.
 final class KeyMigration {

@@ -3,8 +3,8 @@ package dev.dunlin.clusterbus.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Repetition;
-import dev.dunlin.clusterbus.testkit.Seeds;
+import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.Seeds;
 import org.junit.jupiter.api.Test;
 
 /// Whole lossless clusters under random faults. `-Dsim.seeds=N` runs more seeds, `-Dseed=N` repeats one, `-Dsim.verbose=true` prints its trace.

@@ -4,7 +4,7 @@ package dev.dunlin.clusterbus.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.sim.Mutant.Edit;
-import dev.dunlin.clusterbus.testkit.Repetition;
+import dev.dunlin.testkit.Repetition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

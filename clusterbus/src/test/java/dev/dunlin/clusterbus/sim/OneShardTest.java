@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.EngineConfig;
 import dev.dunlin.clusterbus.engine.VoterSet;
-import dev.dunlin.clusterbus.testkit.Repetition;
-import dev.dunlin.clusterbus.testkit.Seeds;
+import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.Seeds;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.sim;
 
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.ShardId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.ClusterEngine;
 import dev.dunlin.clusterbus.engine.CommandResult;
@@ -11,10 +14,7 @@ import dev.dunlin.clusterbus.engine.LinkId;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.Location;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.PersistedState;
-import dev.dunlin.clusterbus.model.ShardId;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.Fail;
 import dev.dunlin.clusterbus.wire.Pong;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.sim;
 
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.ClusterCommand.TakeSlots;
 import dev.dunlin.clusterbus.engine.Event;
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.List;
 
 /// CLUSTER MIGRATESLOTS of one slot (ADR 21). It runs in the background, so faults can hit it at any step.

@@ -10,6 +10,7 @@ import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeAddress;
 import dev.dunlin.clusterbus.transport.BusTransport;
 import dev.dunlin.clusterbus.transport.LinkGuard;
+import dev.dunlin.testkit.Ports;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.testkit;
 
+import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.ShardId;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.config.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClientEndpoints.PortPair;
-import dev.dunlin.clusterbus.model.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.ExternalAddress;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.Member;
-import dev.dunlin.clusterbus.model.NodeFlags;
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.model.ShardRecord;
-import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.model.SlotTransfer;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.BusMessage;

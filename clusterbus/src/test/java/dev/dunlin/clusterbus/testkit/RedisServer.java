@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.testkit;
 
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Ports;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What the tests of this module share: seeded loops, random values, real Redis processes.
+/// What the tests of the bus share: random messages, and nodes and peers on real sockets.
 @NullMarked
 package dev.dunlin.clusterbus.testkit;
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.clusterbus.model.Bytes;
-import dev.dunlin.clusterbus.testkit.Await;
 import dev.dunlin.clusterbus.testkit.RandomMessages;
 import dev.dunlin.clusterbus.wire.BusCodec;
 import dev.dunlin.clusterbus.wire.BusMessage;
@@ -14,6 +13,7 @@ import dev.dunlin.clusterbus.wire.DecodeFailure;
 import dev.dunlin.clusterbus.wire.MfStart;
 import dev.dunlin.clusterbus.wire.Publish;
 import dev.dunlin.clusterbus.wire.PublishBody;
+import dev.dunlin.testkit.Await;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;

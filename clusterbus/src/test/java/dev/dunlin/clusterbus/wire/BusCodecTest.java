@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.clusterbus.testkit.RandomMessages;
-import dev.dunlin.clusterbus.testkit.Seeds;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import dev.dunlin.clusterbus.wire.ext.PingExtension;
+import dev.dunlin.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.Arrays;

@@ -3,9 +3,9 @@ package dev.dunlin.clusterbus.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.model.NodeFlags;
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.wire.ext.HostnameExt;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

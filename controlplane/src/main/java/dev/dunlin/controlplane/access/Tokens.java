@@ -3,7 +3,7 @@ package dev.dunlin.controlplane.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.clusterbus.tls.SmallFile;
+import dev.dunlin.base.file.SmallFile;
 import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.List;

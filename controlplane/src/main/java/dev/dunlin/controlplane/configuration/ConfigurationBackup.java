@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.configuration;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
-import dev.dunlin.clusterbus.model.StoredConfiguration;
+import static dev.dunlin.base.config.BackupItems.NOT_STORED;
+
+import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.SharedSettings;
+import dev.dunlin.base.config.StoredConfiguration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,13 +18,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which settings and users a backup holds, and which of them a restore stores.
-///
-/// A backup has the format of the stored configuration. An item with the version 0 was not stored: it came from the nodes' own files, or
-/// from CONFIG SET or ACL SETUSER.
+/// Decides which of the settings and users of a backup a restore stores.
 public final class ConfigurationBackup {
-    private static final long NOT_STORED = 0;
-    private static final ConfigItem DEFAULT_USER = new ConfigItem(ConfigItem.Kind.USER, "default");
 
     /// Its value depends on the size of the cluster, and a backup fits any size.
     private static final ConfigItem VOTERS =
@@ -32,46 +30,6 @@ public final class ConfigurationBackup {
 
     private ConfigurationBackup() {}
 
-    /// {@return what is stored, and the other users and the settings of applications on which all primaries agree}
-    ///
-    /// @param primaries the settings and users that each has now
-    /// @param warnings gets a line for what is left out
-    public static StoredConfiguration of(
-            StoredConfiguration stored,
-            List<Map<ConfigItem, String>> primaries,
-            Consumer<String> warnings) {
-        var items = new TreeSet<ConfigItem>();
-        primaries.forEach(primary -> items.addAll(primary.keySet()));
-        items.removeAll(stored.entries().keySet());
-        items.remove(DEFAULT_USER);
-        items.removeIf(item ->
-                item.kind() == ConfigItem.Kind.SETTING && !SharedSettings.isPortable(item.name()));
-        var entries = new TreeMap<>(stored.entries());
-        var differing = new ArrayList<ConfigItem>();
-        for (ConfigItem item : items) {
-            String value = primaries.getFirst().get(item);
-            if (value != null
-                    && primaries.stream().allMatch(each -> value.equals(each.get(item)))) {
-                entries.put(item, new StoredConfiguration.Entry(value, NOT_STORED));
-            } else if (item.kind() == ConfigItem.Kind.USER || !item.name().equals("maxmemory")) {
-                differing.add(item);
-            }
-        }
-        if (!differing.isEmpty()) {
-            warnings.accept(
-                    "the backup lacks what is not stored and differs between the primaries: "
-                            + ItemText.text(ConfigItem.text(differing)));
-        }
-        try {
-            return StoredConfiguration.parse(
-                    new StoredConfiguration(stored.version(), entries).text());
-        } catch (IllegalArgumentException e) {
-            warnings.accept(
-                    "the backup lacks the settings and users that are not stored: "
-                            + e.getMessage());
-            return stored;
-        }
-    }
 
     /// {@return what to store, so that the cluster has the items of a backup} Items that the backup lacks stay.
     ///

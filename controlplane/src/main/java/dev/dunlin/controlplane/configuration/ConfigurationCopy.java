@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.configuration;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
+import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.SharedSettings;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;

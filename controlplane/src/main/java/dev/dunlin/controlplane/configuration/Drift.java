@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.configuration;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
-import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.SharedSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -4,9 +4,9 @@ package dev.dunlin.controlplane.configuration;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
-import dev.dunlin.clusterbus.model.StoredConfiguration;
-import dev.dunlin.controlplane.topology.Sha256;
+import dev.dunlin.base.Sha256;
+import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.StoredConfiguration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

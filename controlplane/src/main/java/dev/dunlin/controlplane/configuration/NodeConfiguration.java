@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.configuration;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
+import dev.dunlin.base.config.ConfigItem;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.console;
 
-import dev.dunlin.clusterbus.tls.TlsMaterial;
+import dev.dunlin.base.secrets.TlsMaterial;
 import dev.dunlin.controlplane.grpc.PendingConnections;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.health.HealthChecks;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.topology.Durability;
-import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.v1.ChangeResponse;
 import dev.dunlin.controlplane.v1.ClusterServiceGrpc;
 import dev.dunlin.controlplane.v1.ClusterStatus;

@@ -4,13 +4,13 @@ package dev.dunlin.controlplane.grpc;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
-import dev.dunlin.clusterbus.model.ConfigItem;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.controlplane.configuration.ClusterConfiguration;
 import dev.dunlin.controlplane.configuration.Drift;
 import dev.dunlin.controlplane.configuration.ItemText;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.topology.ClusterNode;
-import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.v1.ChangeConfigurationRequest;
 import dev.dunlin.controlplane.v1.ChangeResponse;
 import dev.dunlin.controlplane.v1.Configuration;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.nodeclient.Info;
 import dev.dunlin.controlplane.nodeclient.Voting;
-import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.v1.Endpoints;
 import java.util.Map;
 import java.util.Optional;

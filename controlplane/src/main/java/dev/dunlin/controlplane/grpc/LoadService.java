@@ -4,13 +4,13 @@ package dev.dunlin.controlplane.grpc;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
-import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.controlplane.load.BigKeyScan;
 import dev.dunlin.controlplane.load.Metric;
 import dev.dunlin.controlplane.load.ShardUsage;
 import dev.dunlin.controlplane.load.Usage;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.nodeclient.Info;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.v1.BigKey;
 import dev.dunlin.controlplane.v1.BigKeys;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
-import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.v1.ChangeResponse;
 import dev.dunlin.controlplane.v1.ClusterSize;
 import dev.dunlin.controlplane.v1.DrainRequest;

@@ -4,14 +4,14 @@ package dev.dunlin.controlplane.grpc;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.events.EventRecorder;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.Reply;
 import dev.dunlin.controlplane.nodeclient.Round;
-import dev.dunlin.controlplane.topology.ClusterNode;
-import dev.dunlin.controlplane.topology.HostPort;
-import dev.dunlin.controlplane.topology.Topology;
 import dev.dunlin.controlplane.v1.CallRequest;
 import dev.dunlin.controlplane.v1.CallResponse;
 import dev.dunlin.controlplane.v1.NodeReply;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
-import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.v1.AddNodeRequest;
 import dev.dunlin.controlplane.v1.CallRequest;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
-import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.clusterbus.model.SlotRange;
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotRange;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.v1.GetPlanRequest;
 import dev.dunlin.controlplane.v1.LoadMetric;
 import dev.dunlin.controlplane.v1.Plan;

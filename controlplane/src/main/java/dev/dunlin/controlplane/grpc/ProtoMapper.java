@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.grpc;
 
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.OpenSlot;
-import dev.dunlin.clusterbus.model.SlotRange;
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.OpenSlot;
+import dev.dunlin.base.cluster.SlotRange;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.nodeclient.Info;
-import dev.dunlin.controlplane.topology.ClusterNode;
-import dev.dunlin.controlplane.topology.HostPort;
-import dev.dunlin.controlplane.topology.Topology;
 import dev.dunlin.controlplane.v1.ClusterStatus;
 import dev.dunlin.controlplane.v1.Eta;
 import dev.dunlin.controlplane.v1.Finding;

@@ -4,11 +4,11 @@ package dev.dunlin.controlplane.grpc;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.Reply;
 import dev.dunlin.controlplane.nodeclient.Round;
-import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.v1.ListSlowCommandsResponse;
 import dev.dunlin.controlplane.v1.SlowCommand;
 import java.util.Comparator;

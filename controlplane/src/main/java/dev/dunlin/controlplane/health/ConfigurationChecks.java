@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.controlplane.configuration.ClusterConfiguration;
 import dev.dunlin.controlplane.configuration.Drift;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.topology.HostPort;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

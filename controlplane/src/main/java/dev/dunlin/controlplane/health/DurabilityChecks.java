@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.controlplane.health.Finding.Check;
 import dev.dunlin.controlplane.health.Finding.Severity;
 import dev.dunlin.controlplane.nodeclient.AofDirective;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
-import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Durability;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.health;
 
+import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.Voting;
-import dev.dunlin.controlplane.topology.ClusterNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.kubernetes;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.reconcile.Layout;
 import dev.dunlin.controlplane.reconcile.Platform;
-import dev.dunlin.controlplane.topology.HostPort;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;

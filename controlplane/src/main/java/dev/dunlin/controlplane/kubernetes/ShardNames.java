@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.kubernetes;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.reconcile.Layout;
-import dev.dunlin.controlplane.topology.HostPort;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.load;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.Reply;
 import dev.dunlin.controlplane.nodeclient.Round;
-import dev.dunlin.controlplane.topology.HostPort;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;

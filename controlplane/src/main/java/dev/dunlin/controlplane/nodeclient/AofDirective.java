@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.nodeclient;
 
+import dev.dunlin.base.cluster.Info;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

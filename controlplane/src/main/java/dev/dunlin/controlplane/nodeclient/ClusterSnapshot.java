@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.nodeclient;
 
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.OpenSlot;
-import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.controlplane.topology.ClusterNode;
-import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.OpenSlot;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.topology.Place;
-import dev.dunlin.controlplane.topology.Topology;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.nodeclient;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
-import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.SharedSettings;
+import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
-import dev.dunlin.controlplane.configuration.SharedSettings;
-import dev.dunlin.controlplane.topology.HostPort;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;

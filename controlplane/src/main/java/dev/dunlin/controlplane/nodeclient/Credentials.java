@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.nodeclient;
 
-import dev.dunlin.clusterbus.tls.TlsMaterial;
-import dev.dunlin.controlplane.secrets.NodeLogin;
-import dev.dunlin.controlplane.secrets.Passwords;
+import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.base.secrets.Passwords;
+import dev.dunlin.base.secrets.TlsMaterial;
 import dev.dunlin.controlplane.secrets.Renewals;
 import java.io.IOException;
 import java.util.List;

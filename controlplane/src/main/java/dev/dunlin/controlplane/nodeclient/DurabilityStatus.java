@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.nodeclient;
 
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.controlplane.topology.Durability;
 import java.util.Arrays;
 import java.util.List;

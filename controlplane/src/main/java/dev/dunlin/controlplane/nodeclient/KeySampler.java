@@ -4,8 +4,8 @@ package dev.dunlin.controlplane.nodeclient;
 import static dev.dunlin.controlplane.nodeclient.NodeConnections.CODEC;
 import static dev.dunlin.controlplane.nodeclient.NodeConnections.COMMAND_TIMEOUT;
 
-import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.SlotSet;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.output.CommandOutput;

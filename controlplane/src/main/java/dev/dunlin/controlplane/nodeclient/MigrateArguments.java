@@ -4,7 +4,7 @@ package dev.dunlin.controlplane.nodeclient;
 import static dev.dunlin.controlplane.nodeclient.NodeConnections.CODEC;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.base.cluster.HostPort;
 import io.lettuce.core.output.ArrayOutput;
 import io.lettuce.core.output.StatusOutput;
 import io.lettuce.core.protocol.CommandArgs;

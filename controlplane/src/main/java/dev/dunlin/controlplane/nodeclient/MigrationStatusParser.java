@@ -3,8 +3,8 @@ package dev.dunlin.controlplane.nodeclient;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.nodeclient.NodeClient.MigrationStatus;
 import java.util.ArrayList;
 import java.util.HashMap;

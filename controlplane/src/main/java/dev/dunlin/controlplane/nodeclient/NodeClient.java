@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.nodeclient;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.controlplane.configuration.NodeConfiguration;
-import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.topology.Durability;
-import dev.dunlin.controlplane.topology.HostPort;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

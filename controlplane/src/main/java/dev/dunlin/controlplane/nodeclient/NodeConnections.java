@@ -3,9 +3,9 @@ package dev.dunlin.controlplane.nodeclient;
 
 import static dev.dunlin.controlplane.nodeclient.ConnectFailures.rootText;
 
-import dev.dunlin.clusterbus.tls.TlsMaterial;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.secrets.TlsMaterial;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
-import dev.dunlin.controlplane.topology.HostPort;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCommandExecutionException;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.nodeclient;
 
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.topology.Durability;
-import dev.dunlin.controlplane.topology.Topology;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.nodeclient;
 
-import dev.dunlin.controlplane.topology.ClusterNode;
+import dev.dunlin.base.cluster.ClusterNode;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.observe;
 
-import dev.dunlin.clusterbus.model.OpenSlot;
-import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.base.cluster.OpenSlot;
+import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.controlplane.health.ConfigurationChecks;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.observe;
 
-import dev.dunlin.clusterbus.tls.TlsMaterial;
+import dev.dunlin.base.secrets.TlsMaterial;
 import dev.dunlin.controlplane.secrets.Renewals;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import java.util.List;

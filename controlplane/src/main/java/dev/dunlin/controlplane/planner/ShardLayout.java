@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.planner;
 
-import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.topology.Place;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

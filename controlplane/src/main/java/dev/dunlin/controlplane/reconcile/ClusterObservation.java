@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.reconcile;
 
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
-import dev.dunlin.controlplane.topology.HostPort;
-import dev.dunlin.controlplane.topology.Topology;
 import java.util.List;
 import java.util.Map;
 

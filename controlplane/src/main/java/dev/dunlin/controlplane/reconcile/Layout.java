@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.reconcile;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.topology.Durability;
-import dev.dunlin.controlplane.topology.HostPort;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.reconcile;
 
-import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.base.cluster.NodeId;
 
 /// What was found at one address of the [Layout].
 public sealed interface NodeObservation {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.reconcile;
 
-import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.base.cluster.HostPort;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.reconcile;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
-import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.topology.Durability;
-import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.workflow.Changes;
 import dev.dunlin.controlplane.workflow.ConfigurationChanges;
 import dev.dunlin.controlplane.workflow.journal.Failure;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.reconcile;
 
-import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.controlplane.reconcile.NodeObservation.Member;
 import dev.dunlin.controlplane.reconcile.NodeObservation.UnknownNode;
 import dev.dunlin.controlplane.reconcile.NodeObservation.Unreachable;
-import dev.dunlin.controlplane.topology.ClusterNode;
-import dev.dunlin.controlplane.topology.HostPort;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.secrets;
 
-import dev.dunlin.clusterbus.tls.Renewal;
+import dev.dunlin.base.secrets.Renewal;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The files of passwords, tokens and certificates, and how they are reloaded while the process
-/// runs.
-///
-/// Read [Renewals] first, then [NodeLogin], then [Passwords].
+/// [Renewals] reloads the files of passwords, tokens and certificates while the process runs.
 @NullMarked
 package dev.dunlin.controlplane.secrets;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.topology;
 
+import dev.dunlin.base.cluster.HostPort;
 import java.util.Map;
 
 /// Where a node runs.

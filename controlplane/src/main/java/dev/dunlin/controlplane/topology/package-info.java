@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The cluster as the control plane sees it: immutable values, no I/O.
-///
-/// Read [Topology] first, the whole cluster; then [ClusterNode], one node of it; then [HostPort],
-/// where a node listens.
+/// Where a node runs ([Place]), and how durable a shard is ([Durability]). The values are immutable.
 @NullMarked
 package dev.dunlin.controlplane.topology;
 

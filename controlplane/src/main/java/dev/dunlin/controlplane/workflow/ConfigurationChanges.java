@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
-import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.NodeMemory;
+import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.SharedSettings;
+import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.ChangeWarnings;
 import dev.dunlin.controlplane.configuration.ClusterConfiguration;
 import dev.dunlin.controlplane.configuration.ConfigurationBackup;
 import dev.dunlin.controlplane.configuration.ItemText;
 import dev.dunlin.controlplane.configuration.NodeUsage;
-import dev.dunlin.controlplane.configuration.SharedSettings;
 import dev.dunlin.controlplane.configuration.UserRules;
 import dev.dunlin.controlplane.health.ConfigurationChecks;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ConfigurationCommands;
-import dev.dunlin.controlplane.nodeclient.Info;
 import dev.dunlin.controlplane.nodeclient.NodeException;
-import dev.dunlin.controlplane.nodeclient.NodeMemory;
-import dev.dunlin.controlplane.topology.ClusterNode;
-import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.workflow.journal.ConfigurationFiles;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.plan.Plan;

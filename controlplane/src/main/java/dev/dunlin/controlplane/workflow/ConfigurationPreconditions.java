@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
-import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.configuration.ItemText;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ConfigurationCommands;
-import dev.dunlin.controlplane.nodeclient.Info;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.Round;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
-import dev.dunlin.controlplane.topology.ClusterNode;
-import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.workflow.plan.Refused;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
-import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.controlplane.load.BigKeyScan;
 import dev.dunlin.controlplane.load.LoadSample;
 import dev.dunlin.controlplane.load.Metric;

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Plans for changes, and everything needed to run, record, resume and cancel them.
+/// The changes that can be asked for. They are planned in `plan`, recorded in `journal`, and carried out in `run` and `migration`.
 ///
-/// Read [Changes] first, which makes the plans; then [dev.dunlin.controlplane.workflow.run.WorkflowRunner], which runs them; then
-/// [dev.dunlin.controlplane.workflow.run.StepRunner], which carries out each step. [dev.dunlin.controlplane.workflow.migration.SlotMigration] migrates slots, atomically
-/// ([dev.dunlin.controlplane.workflow.migration.AtomicMigration]) or key by key.
+/// Read [Changes] first, which plans changes of the layout and starts plans of every kind; then [Maintenance] and [ConfigurationChanges].
 @NullMarked
 package dev.dunlin.controlplane.workflow;
 

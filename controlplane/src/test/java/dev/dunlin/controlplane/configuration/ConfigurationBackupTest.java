@@ -3,9 +3,10 @@ package dev.dunlin.controlplane.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
-import dev.dunlin.clusterbus.model.StoredConfiguration;
-import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.config.BackupItems;
+import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.StoredConfiguration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ class ConfigurationBackupTest {
     @Test
     void givenSecretsAndAUserThatDiffers_whenBackedUp_thenTheyAreLeftOut() {
         StoredConfiguration saved =
-                ConfigurationBackup.of(
+                BackupItems.of(
                         StoredConfiguration.EMPTY,
                         List.of(
                                 Map.of(
@@ -56,7 +57,7 @@ class ConfigurationBackupTest {
     @Test
     void givenATargetWithItsOwnLoginsAndPersistence_whenRestored_thenTheseStay() {
         StoredConfiguration saved =
-                ConfigurationBackup.of(
+                BackupItems.of(
                         StoredConfiguration.EMPTY.next(
                                 Map.of(
                                         user("replica"),

@@ -4,8 +4,8 @@ package dev.dunlin.controlplane.configuration;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
-import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.config.ConfigItem;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -4,11 +4,11 @@ package dev.dunlin.controlplane.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.reconcile.Layout;
 import dev.dunlin.controlplane.reconcile.Platform;
 import dev.dunlin.controlplane.reconcile.Platform.Facts;
 import dev.dunlin.controlplane.reconcile.Platform.Notice;
-import dev.dunlin.controlplane.topology.HostPort;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.io.IOException;

@@ -3,10 +3,10 @@ package dev.dunlin.controlplane.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.load.TrafficMeter.Counters;
 import dev.dunlin.controlplane.load.TrafficMeter.Traffic;
 import dev.dunlin.controlplane.nodeclient.Reply;
-import dev.dunlin.controlplane.topology.HostPort;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;

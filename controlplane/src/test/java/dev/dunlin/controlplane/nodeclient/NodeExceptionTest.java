@@ -3,8 +3,8 @@ package dev.dunlin.controlplane.nodeclient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
-import dev.dunlin.controlplane.topology.HostPort;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.clusterbus.testkit.Await;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.secrets.Passwords;
 import dev.dunlin.clusterbus.testkit.RedisServer;
-import dev.dunlin.controlplane.secrets.Passwords;
-import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.testkit.Await;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;

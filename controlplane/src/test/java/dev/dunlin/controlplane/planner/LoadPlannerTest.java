@@ -3,10 +3,10 @@ package dev.dunlin.controlplane.planner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.clusterbus.model.SlotRange;
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotRange;
+import dev.dunlin.base.cluster.SlotSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -3,9 +3,8 @@ package dev.dunlin.controlplane.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Repetition;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.topology.Durability;
-import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.workflow.FakeCluster;
 import dev.dunlin.controlplane.workflow.FakeNodeClient;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
@@ -13,6 +12,7 @@ import dev.dunlin.controlplane.workflow.Harness;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import dev.dunlin.controlplane.workflow.plan.Strength;
+import dev.dunlin.testkit.Repetition;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ package dev.dunlin.controlplane.reconcile;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.workflow.FakeCluster;
 import dev.dunlin.controlplane.workflow.FakeNodeClient;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;

@@ -3,12 +3,12 @@ package dev.dunlin.controlplane.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.ClusterNodesParser;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.health.Finding;
 import dev.dunlin.controlplane.health.HealthChecks;
-import dev.dunlin.controlplane.nodeclient.ClusterNodesParser;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.topology.HostPort;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import java.nio.file.Path;

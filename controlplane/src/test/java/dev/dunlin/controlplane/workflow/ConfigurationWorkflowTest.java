@@ -4,7 +4,7 @@ package dev.dunlin.controlplane.workflow;
 import static dev.dunlin.controlplane.workflow.WorkflowFaultTest.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
+import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import java.nio.file.Files;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
-import dev.dunlin.clusterbus.model.NodeFlags;
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.OpenSlot;
-import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.OpenSlot;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
-import dev.dunlin.controlplane.topology.ClusterNode;
-import dev.dunlin.controlplane.topology.HostPort;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;

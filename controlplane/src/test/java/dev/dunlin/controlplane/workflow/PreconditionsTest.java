@@ -5,7 +5,7 @@ import static dev.dunlin.controlplane.workflow.WorkflowFaultTest.at;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
+import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.controlplane.workflow.FakeNodeClient.Fault;
 import dev.dunlin.controlplane.workflow.journal.JournalCodec;
 import dev.dunlin.controlplane.workflow.journal.Order;

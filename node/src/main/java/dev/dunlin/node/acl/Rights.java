@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.acl;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.Invariant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

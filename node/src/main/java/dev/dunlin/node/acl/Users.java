@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.acl;
 
+import dev.dunlin.base.HeapBudget;
 import dev.dunlin.node.heap.HeapAccount;
-import dev.dunlin.node.heap.HeapBudget;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;

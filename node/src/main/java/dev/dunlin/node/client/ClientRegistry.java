@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
+import dev.dunlin.base.HeapBudget;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.heap.HeapAccount;
-import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.resp.RespError;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.client;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.Invariant;
 import dev.dunlin.node.config.BufferLimits;
 import dev.dunlin.node.durability.ReplyBarrier;
 import dev.dunlin.node.durability.ReplyBarrier.Decision;

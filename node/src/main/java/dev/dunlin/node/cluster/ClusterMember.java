@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.cluster;
 
+import dev.dunlin.base.HeapBudget;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.config.ConfigurationStamp;
 import dev.dunlin.clusterbus.BusConfig;
 import dev.dunlin.clusterbus.ClusterBus;
 import dev.dunlin.clusterbus.ClusterHost;
@@ -10,17 +14,13 @@ import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.NodeAddress;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.model.WriteLeaseView;
 import dev.dunlin.clusterbus.store.NodesConfException;
 import dev.dunlin.clusterbus.transport.BusTransport;
 import dev.dunlin.clusterbus.wire.PublishBody;
-import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.resp.RespError;
 import java.io.IOException;
 import java.util.HashMap;

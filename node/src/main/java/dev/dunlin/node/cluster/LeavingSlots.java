@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.cluster;
 
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.SlotSet;
 
 /// On a replica, the slots that its primary may have given away, although the replica's view still shows them as the primary's.
 ///

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
-import static dev.dunlin.node.heap.HeapBudget.UNCHECKED_BYTES;
+import static dev.dunlin.base.HeapBudget.UNCHECKED_BYTES;
 
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
-import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.base.HeapBudget;
+import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.NativeCopy;
-import dev.dunlin.node.heap.HeapBudget;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.lossless.UncommittedKeys;
 import dev.dunlin.node.tracking.Tracker;
 import dev.dunlin.node.tracking.Tracking;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.ValueKind;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

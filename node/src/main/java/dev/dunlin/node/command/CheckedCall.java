@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.acl.Denial;
 import dev.dunlin.node.acl.Need;
 import dev.dunlin.node.acl.Request;
@@ -10,7 +11,6 @@ import dev.dunlin.node.acl.Selector;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.Reach;
-import dev.dunlin.node.resp.Decimal;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 

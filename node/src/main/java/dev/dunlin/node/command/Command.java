@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.Invariant;
 import dev.dunlin.node.acl.Need;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;

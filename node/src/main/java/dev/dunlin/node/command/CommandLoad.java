@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.observe.HotKeySession;
 import dev.dunlin.node.observe.Observation;
 import dev.dunlin.node.observe.SlotCounters;
-import dev.dunlin.node.resp.Decimal;
 import java.util.Objects;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;

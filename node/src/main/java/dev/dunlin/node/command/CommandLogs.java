@@ -3,6 +3,7 @@ package dev.dunlin.node.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.HeapRoom;
@@ -14,7 +15,6 @@ import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.observe.CommandLog;
 import dev.dunlin.node.observe.CommandLog.Kind;
 import dev.dunlin.node.observe.Observation;
-import dev.dunlin.node.resp.Decimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.Invariant;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
@@ -15,11 +15,11 @@ import dev.dunlin.node.command.log.WriteLog;
 import dev.dunlin.node.config.BufferShares;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.heap.HeapWatch;
-import dev.dunlin.node.offheap.HashIndex;
-import dev.dunlin.node.offheap.RegionFull;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import dev.dunlin.node.tracking.Tracker;
+import dev.dunlin.store.offheap.HashIndex;
+import dev.dunlin.store.offheap.RegionFull;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;

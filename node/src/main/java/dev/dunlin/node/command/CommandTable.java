@@ -3,7 +3,7 @@ package dev.dunlin.node.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.acl.Catalog;
 import dev.dunlin.node.command.args.Args;

@@ -5,13 +5,13 @@ import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.FieldTtlTrailer;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.keyspace.TimedHash;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.persistence.snapshot.EntryWriter;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.DataFormat;
-import dev.dunlin.node.value.collection.HashValue;
+import dev.dunlin.store.keyspace.TimedHash;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.collection.HashValue;
 import io.netty.buffer.ByteBuf;
 
 /// Writes a value in the format that DUMP returns and RESTORE reads.

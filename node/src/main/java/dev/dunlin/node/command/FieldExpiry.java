@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.HeapRoom;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.KeySlot;
-import dev.dunlin.node.keyspace.TimedHash;
-import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.value.collection.HashValue;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.KeySlot;
+import dev.dunlin.store.keyspace.TimedHash;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.collection.HashValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -5,9 +5,9 @@ import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.log.Effects;
 import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.offheap.Entry;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.offheap.Entry;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +58,7 @@ public final class ImplicitDeletes {
                 : CommandContext.DEL;
     }
 
-    /// Deletes an entry that [dev.dunlin.node.keyspace.Expiry] has found expired, if it is still in its database.
+    /// Deletes an entry that [dev.dunlin.store.keyspace.Expiry] has found expired, if it is still in its database.
     ///
     /// @return the key that was deleted, or an empty array if not `needsKey`; null
     /// when the entry was not in its database any more

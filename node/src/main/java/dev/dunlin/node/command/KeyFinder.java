@@ -6,10 +6,10 @@ import static dev.dunlin.node.command.CommandContext.MISSING;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.command.args.NativeCopy;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.KeySlot;
-import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.offheap.Entry;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.KeySlot;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.offheap.Entry;
 import java.util.function.IntPredicate;
 
 /// Finds the entry of a key and applies the expiry rules. An expired key does not exist for clients. A primary deletes it and logs the

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
-import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.RespError;
 import org.jspecify.annotations.Nullable;
 

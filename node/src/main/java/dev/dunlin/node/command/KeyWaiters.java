@@ -35,7 +35,7 @@ public final class KeyWaiters {
     /// What a command waits for.
     ///
     /// @param keys names of the keys; a change of any of them may end the wait
-    /// @param kinds the kinds of value ([dev.dunlin.node.keyspace.ValueKind]) for which the command
+    /// @param kinds the kinds of value ([dev.dunlin.store.keyspace.ValueKind]) for which the command
     ///     is retried
     /// @param alsoWithoutKey whether to retry also when a key is deleted or gets a value of another
     ///     kind

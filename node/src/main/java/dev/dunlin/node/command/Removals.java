@@ -3,8 +3,8 @@ package dev.dunlin.node.command;
 
 import dev.dunlin.node.command.log.WriteLog;
 import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.Expiry;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.Expiry;
 
 /// Deletes keys that no client has asked to delete: those that have expired, and those that are evicted to make room. Each
 /// deletion is logged, so that replicas and the append-only file follow.

@@ -3,8 +3,8 @@ package dev.dunlin.node.command;
 
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.heap.HeapAccount;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.offheap.Entry;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.offheap.Entry;
 import java.util.LinkedHashSet;
 import java.util.function.LongSupplier;
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
+import dev.dunlin.base.HeapBudget;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.log.CommandQueue;
-import dev.dunlin.node.heap.HeapBudget;
 import java.util.ArrayList;
 import java.util.List;
 

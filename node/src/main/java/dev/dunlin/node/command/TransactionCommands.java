@@ -9,11 +9,11 @@ import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.SKIP_SLOWLOG;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
+import dev.dunlin.base.HeapBudget;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.KeySpec;
-import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.List;

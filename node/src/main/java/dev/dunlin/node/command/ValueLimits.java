@@ -3,8 +3,8 @@ package dev.dunlin.node.command;
 
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
-import dev.dunlin.node.value.Values;
-import dev.dunlin.node.value.collection.SetLimits;
+import dev.dunlin.store.value.Values;
+import dev.dunlin.store.value.collection.SetLimits;
 
 /// Passes on the settings that say when a small value is converted to the form for large ones.
 final class ValueLimits {

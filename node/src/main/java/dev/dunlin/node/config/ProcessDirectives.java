@@ -5,7 +5,7 @@ import static dev.dunlin.node.config.SettingTypes.oneOf;
 import static dev.dunlin.node.config.SettingTypes.text;
 import static dev.dunlin.node.config.SettingTypes.yesNo;
 
-import dev.dunlin.node.offheap.Collation;
+import dev.dunlin.store.offheap.Collation;
 import java.util.List;
 
 /// Directives about the process and its log.

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.eviction;
 
-import dev.dunlin.node.keyspace.AccessStamp;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.KeySlot;
-import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.offheap.Allocator;
-import dev.dunlin.node.offheap.Entry;
+import dev.dunlin.store.keyspace.AccessStamp;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.KeySlot;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.offheap.Allocator;
+import dev.dunlin.store.offheap.Entry;
 import java.util.random.RandomGenerator;
 
 /// Finds the key that a policy would evict next, by sampling keys of each database.

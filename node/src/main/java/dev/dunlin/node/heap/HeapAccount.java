@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.heap;
 
+import dev.dunlin.base.HeapBudget;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the Java heap that one owner keeps between commands. Each client has an account, and so have the node's shared tables. All of them draw on

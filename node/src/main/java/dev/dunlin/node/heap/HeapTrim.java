@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.heap;
 
+import dev.dunlin.base.HeapBudget;
+
 /// Gives heap back to the system after a peak. The JVM shrinks its heap only in a full collection, which a calm node never needs.
 ///
 /// Thread: the loop of one node.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.heap;
 
+import dev.dunlin.base.HeapBudget;
+
 /// The backstop for memory that is not accounted for: finds out whether the heap is close to full,
 /// without collecting garbage each time.
 ///

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.loop;
 
+import dev.dunlin.base.Invariant;
 import dev.dunlin.clusterbus.SteadyClock;
-import dev.dunlin.clusterbus.model.Invariant;
 import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.concurrent.ExecutorService;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.lossless;
 
+import dev.dunlin.base.HeapBudget;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.engine.CommitTracker;
 import dev.dunlin.clusterbus.engine.CommitTracker.Stall;
 import dev.dunlin.clusterbus.engine.DiskWatch;
@@ -8,10 +10,8 @@ import dev.dunlin.clusterbus.engine.InSyncStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.InSyncView;
 import dev.dunlin.clusterbus.model.Member;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.node.durability.CommitProgress;
-import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.observe.DurabilityFacts;
 import dev.dunlin.node.replication.InSyncPolicy;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.metrics;
 
-import dev.dunlin.node.heap.HeapBudget;
+import dev.dunlin.base.HeapBudget;
 import dev.dunlin.node.observe.ProcessStats;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.lang.management.ManagementFactory;

@@ -4,10 +4,10 @@ package dev.dunlin.node.migration;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.command.log.LogWriter;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.KeySlot;
-import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.offheap.Allocator;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.KeySlot;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.offheap.Allocator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 

@@ -3,9 +3,9 @@ package dev.dunlin.node.migration;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.cluster.PeerCredentials;
 import dev.dunlin.node.command.KeyPayload;
 import dev.dunlin.node.command.SlotMigrations;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.formats.replication.ReplicatedCommand;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;

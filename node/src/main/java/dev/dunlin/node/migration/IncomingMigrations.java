@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.InSyncView;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.SlotMigrations;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
-import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.replication.AckWaits;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.store.keyspace.Keyspace;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

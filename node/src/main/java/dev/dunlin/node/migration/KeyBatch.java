@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
-import dev.dunlin.clusterbus.model.SlotRange;
+import dev.dunlin.base.cluster.SlotRange;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.KeyPayload;
 import dev.dunlin.node.command.args.KeyName;
-import dev.dunlin.node.keyspace.TimedHash;
-import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.store.keyspace.TimedHash;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.util.List;

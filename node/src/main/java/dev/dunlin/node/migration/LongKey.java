@@ -4,10 +4,10 @@ package dev.dunlin.node.migration;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.EntryDump;
 import dev.dunlin.node.command.args.KeyName;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 

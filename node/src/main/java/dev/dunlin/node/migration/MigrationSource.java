@@ -3,14 +3,14 @@ package dev.dunlin.node.migration;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotRange;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.CommandResult;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.InSyncView;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.SlotRange;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.model.SlotTransfer;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /// Decides what a primary does next to migrate slots to another primary (CLUSTER MIGRATESLOTS).

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.command.Client;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.command.KeyPayload;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.log.WriteLog;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.MigratingSlots;
 import dev.dunlin.node.loop.NodeLoop;
-import dev.dunlin.node.offheap.Entry;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.MigratingSlots;
+import dev.dunlin.store.offheap.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

@@ -5,7 +5,7 @@ import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.node.command.KeyPayload;
 import dev.dunlin.node.command.log.WriteLog;
-import dev.dunlin.node.keyspace.OpenSlots;
+import dev.dunlin.store.keyspace.OpenSlots;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

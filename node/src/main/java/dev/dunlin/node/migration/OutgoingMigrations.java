@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
+import dev.dunlin.base.HeapBudget;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.cluster.PeerCredentials;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
@@ -17,7 +18,6 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.KeyName;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
-import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.loop.NodeLoop;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
-import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.KeyName;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.persistence.snapshot.SlicedDump;
 import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;

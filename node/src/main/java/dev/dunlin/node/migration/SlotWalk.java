@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.migration;
 
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.KeyName;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.offheap.Entry;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.offheap.Entry;
 import java.util.function.IntConsumer;
 
 /// Goes through the keys of some slots, a few at a time, slot by slot and in each through all databases. A key that is there all the

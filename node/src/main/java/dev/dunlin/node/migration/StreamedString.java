@@ -6,8 +6,8 @@ import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.KeyName;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Entry;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 

@@ -4,7 +4,7 @@ package dev.dunlin.node.network;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
-import dev.dunlin.clusterbus.tls.TlsMaterial;
+import dev.dunlin.base.secrets.TlsMaterial;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.network;
 
-import dev.dunlin.clusterbus.tls.TlsFiles;
+import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.network;
 
-import dev.dunlin.clusterbus.tls.Renewal;
+import dev.dunlin.base.secrets.Renewal;
 import dev.dunlin.node.loop.NodeLoop;
 import java.io.IOException;
 import java.util.concurrent.Executor;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.model.Member;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import java.util.LinkedHashMap;
 import java.util.List;

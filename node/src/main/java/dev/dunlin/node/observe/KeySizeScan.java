@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.value.Values;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.observe;
 
-import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.base.cluster.NodeId;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.Invariant;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
-import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.persistence.api.Persistence;
@@ -13,7 +12,8 @@ import dev.dunlin.node.persistence.snapshot.SnapshotForm;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.Values;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.value.Values;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

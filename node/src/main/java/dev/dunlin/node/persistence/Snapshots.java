@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
-import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.node.keyspace.Keyspace;
+import dev.dunlin.base.Invariant;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
+import dev.dunlin.store.keyspace.Keyspace;
 import java.util.LinkedHashSet;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ package dev.dunlin.node.process;
 import dev.dunlin.formats.memory.CLibrary;
 import dev.dunlin.node.config.ProcessDirectives;
 import dev.dunlin.node.config.Settings;
-import dev.dunlin.node.offheap.CBytes;
+import dev.dunlin.store.offheap.CBytes;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ package dev.dunlin.node.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.formats.memory.CLibrary;
-import dev.dunlin.node.offheap.CBytes;
+import dev.dunlin.store.offheap.CBytes;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 

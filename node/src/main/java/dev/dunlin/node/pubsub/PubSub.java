@@ -3,7 +3,7 @@ package dev.dunlin.node.pubsub;
 
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.formats.memory.Memory;
-import dev.dunlin.node.resp.Decimal;
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;

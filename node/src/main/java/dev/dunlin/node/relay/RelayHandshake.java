@@ -3,7 +3,7 @@ package dev.dunlin.node.relay;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.Invariant;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.net.InetAddress;

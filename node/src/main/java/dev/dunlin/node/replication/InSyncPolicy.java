@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
-import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.base.cluster.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /// What lossless mode demands of replication (ADR 37). The defaults are those of asynchronous mode.

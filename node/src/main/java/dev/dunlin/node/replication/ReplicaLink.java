@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.replication;
 
-import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.base.Invariant;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.formats.replication.ProtocolViolation;
 import dev.dunlin.formats.replication.RdbTransferParser;
 import dev.dunlin.formats.replication.ReplicaStreamParser;

@@ -3,7 +3,7 @@ package dev.dunlin.node.replication;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.memory.MappedBuffer;
 import dev.dunlin.formats.memory.Memory;
 import io.netty.buffer.ByteBuf;

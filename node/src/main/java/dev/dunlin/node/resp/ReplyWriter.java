@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.formats.memory.MappedBuffer;
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.number.Decimal;
+import dev.dunlin.formats.number.ScoreText;
 import dev.dunlin.node.loop.ReusedBuffers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.sentinel;
 
+import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.clusterbus.model.ClusterHealth;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.node.cluster.ClusterReplies;
 import dev.dunlin.node.cluster.EndpointType;

@@ -1,19 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.ClusterCommand;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.HistoryStamp;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.PublishBody;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.args.NativeCopy;
-import dev.dunlin.node.keyspace.KeySlot;
-import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.lossless.InSyncMember;
 import dev.dunlin.node.migration.SlotMigrator;
@@ -25,6 +23,8 @@ import dev.dunlin.node.replication.LinkState;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.SnapshotCut;
 import dev.dunlin.node.tracking.Tracking;
+import dev.dunlin.store.keyspace.KeySlot;
+import dev.dunlin.store.keyspace.Keyspace;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

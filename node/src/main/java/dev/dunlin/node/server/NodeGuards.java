@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.client.HotSettings;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.Client;

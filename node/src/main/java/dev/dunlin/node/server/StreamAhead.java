@@ -2,11 +2,11 @@
 package dev.dunlin.node.server;
 
 import dev.dunlin.node.command.args.Args;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.KeysAhead;
-import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.resp.RequestParser;
 import dev.dunlin.node.resp.Requests;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.KeysAhead;
+import dev.dunlin.store.keyspace.Keyspace;
 
 /// Prefetches the keys of the next commands in a primary's stream, as a batch of clients' commands does; see [KeysAhead].
 ///

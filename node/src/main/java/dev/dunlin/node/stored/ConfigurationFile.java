@@ -3,7 +3,7 @@ package dev.dunlin.node.stored;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.node.config.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;

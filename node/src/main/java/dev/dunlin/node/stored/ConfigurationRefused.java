@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.stored;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
+import dev.dunlin.base.config.ConfigItem;
 
 /// A node cannot use a stored configuration. Nothing has changed.
 public final class ConfigurationRefused extends Exception {

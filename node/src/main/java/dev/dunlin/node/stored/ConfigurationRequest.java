@@ -4,8 +4,8 @@ package dev.dunlin.node.stored;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.node.loop.NodeLoop;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;

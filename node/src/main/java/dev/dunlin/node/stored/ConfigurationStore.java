@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.stored;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
-import dev.dunlin.clusterbus.model.ConfigurationStamp;
-import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.ConfigurationStamp;
+import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.node.acl.RuleException;
 import dev.dunlin.node.acl.User;
 import dev.dunlin.node.acl.UserSources;

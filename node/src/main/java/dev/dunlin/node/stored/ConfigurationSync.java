@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.stored;
 
+import dev.dunlin.base.config.ConfigurationStamp;
+import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.StoredConfiguration;
 import dev.dunlin.node.acl.UserSources;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.cluster.PeerCredentials;

@@ -3,7 +3,7 @@ package dev.dunlin.node.stored;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.node.keyspace.FunctionLibraries;
+import dev.dunlin.store.keyspace.FunctionLibraries;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

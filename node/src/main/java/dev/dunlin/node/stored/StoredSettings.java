@@ -4,7 +4,7 @@ package dev.dunlin.node.stored;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
+import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.node.config.Setting;
 import dev.dunlin.node.config.Settings;
 import java.util.ArrayList;

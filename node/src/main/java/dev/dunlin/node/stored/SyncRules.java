@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.stored;
 
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.config.ConfigurationStamp;
+import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.ConfigurationStamp;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.StoredConfiguration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -5,10 +5,10 @@ import dev.dunlin.node.command.stats.KeyspaceStats;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.eviction.DefragEffort;
-import dev.dunlin.node.keyspace.Defragmenter;
-import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.observe.LatencyMonitor;
+import dev.dunlin.store.keyspace.Defragmenter;
+import dev.dunlin.store.keyspace.Keyspace;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,9 +4,9 @@ package dev.dunlin.node.upkeep;
 import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
-import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.observe.LatencyMonitor;
+import dev.dunlin.store.keyspace.Keyspace;
 
 /// Cleans up the keyspace in slices, so that no client has to wait for it: deletes expired keys, and frees
 /// the memory of what was deleted.

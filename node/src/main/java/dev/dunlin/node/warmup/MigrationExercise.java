@@ -3,7 +3,7 @@ package dev.dunlin.node.warmup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.base.cluster.Slot;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.stream.Collectors;

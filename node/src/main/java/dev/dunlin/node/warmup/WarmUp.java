@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.warmup;
 
+import dev.dunlin.base.HeapBudget;
 import dev.dunlin.node.config.ConfigException;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
-import dev.dunlin.node.heap.HeapBudget;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -3,18 +3,18 @@ package dev.dunlin.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.NodeAddress;
-import dev.dunlin.clusterbus.model.NodeFlags;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.SlotSet;
-import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.loop.NodeLoop;
 import dev.dunlin.node.loop.Transport;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
+import dev.dunlin.testkit.Ports;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetAddress;

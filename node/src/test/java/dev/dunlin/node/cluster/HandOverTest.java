@@ -3,17 +3,17 @@ package dev.dunlin.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
 import dev.dunlin.clusterbus.model.ClusterHealth;
 import dev.dunlin.clusterbus.model.ClusterView;
 import dev.dunlin.clusterbus.model.InSyncView;
 import dev.dunlin.clusterbus.model.MessageCounts;
 import dev.dunlin.clusterbus.model.NodeAddress;
-import dev.dunlin.clusterbus.model.NodeFlags;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
 import dev.dunlin.clusterbus.model.SlotOwners;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.model.WriteLeaseView;
 import dev.dunlin.node.replication.ReplicaProgress;
 import dev.dunlin.node.replication.ReplicaState;

@@ -4,11 +4,11 @@ package dev.dunlin.node.command;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.node.offheap.DebugAllocator;
-import dev.dunlin.node.offheap.FailingAllocator;
-import dev.dunlin.node.offheap.SlabAllocator;
-import dev.dunlin.node.testkit.Seeds;
+import dev.dunlin.base.Invariant;
+import dev.dunlin.node.testkit.FailingAllocator;
+import dev.dunlin.store.offheap.DebugAllocator;
+import dev.dunlin.store.offheap.SlabAllocator;
+import dev.dunlin.testkit.Seeds;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

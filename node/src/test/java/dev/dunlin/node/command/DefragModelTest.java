@@ -3,10 +3,10 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.node.keyspace.Defragmenter;
 import dev.dunlin.node.persistence.snapshot.KeyspaceSnapshot;
 import dev.dunlin.node.persistence.snapshot.SnapshotForm;
 import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.store.keyspace.Defragmenter;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;

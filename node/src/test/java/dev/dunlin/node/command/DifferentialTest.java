@@ -3,12 +3,12 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Ports;
-import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
-import dev.dunlin.node.testkit.Seeds;
+import dev.dunlin.testkit.Ports;
+import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

@@ -3,7 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Repetition;
+import dev.dunlin.testkit.Repetition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

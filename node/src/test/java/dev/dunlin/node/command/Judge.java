@@ -3,7 +3,7 @@ package dev.dunlin.node.command;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.dunlin.clusterbus.testkit.InstalledServers;
+import dev.dunlin.testkit.InstalledServers;
 import java.io.IOException;
 import java.nio.file.Path;
 

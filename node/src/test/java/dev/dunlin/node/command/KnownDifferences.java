@@ -3,8 +3,8 @@ package dev.dunlin.node.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.formats.number.ScoreText;
 import dev.dunlin.node.config.Version;
-import dev.dunlin.node.resp.ScoreText;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

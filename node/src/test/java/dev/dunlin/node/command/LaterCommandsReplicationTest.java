@@ -3,12 +3,12 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Await;
-import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.command.DataSetText.Detail;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
-import dev.dunlin.node.testkit.Seeds;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.dunlin.node.testkit.Seeds;
+import dev.dunlin.testkit.Seeds;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;

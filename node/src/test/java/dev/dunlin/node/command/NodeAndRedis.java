@@ -4,10 +4,10 @@ package dev.dunlin.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.server.Node;
+import dev.dunlin.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command;
 
-import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.testkit.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;

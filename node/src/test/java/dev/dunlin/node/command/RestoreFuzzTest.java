@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.formats.rdb.Mutations;
-import dev.dunlin.node.testkit.Seeds;
+import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import static dev.dunlin.node.command.CommandGenerator.with;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.dunlin.node.testkit.Seeds;
+import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,14 +4,14 @@ package dev.dunlin.node.command;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbValue;
 import dev.dunlin.formats.rdb.StreamPart;
-import dev.dunlin.node.testkit.Seeds;
+import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

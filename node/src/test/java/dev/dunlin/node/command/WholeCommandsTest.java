@@ -3,9 +3,9 @@ package dev.dunlin.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.server.Families;
-import dev.dunlin.node.testkit.Seeds;
+import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -4,7 +4,7 @@ package dev.dunlin.node.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.Invariant;
 import io.netty.channel.DefaultEventLoop;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -5,11 +5,11 @@ import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.dunlin.clusterbus.testkit.Authority;
-import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.node.testkit.Programs;
+import dev.dunlin.testkit.Authority;
+import dev.dunlin.testkit.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,11 +4,11 @@ package dev.dunlin.node.metrics;
 import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.server.Node;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.node.testkit.Programs;
+import dev.dunlin.testkit.Ports;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

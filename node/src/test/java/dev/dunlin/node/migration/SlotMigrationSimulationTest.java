@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.migration.MigrationSourceRules.State;
 import dev.dunlin.node.migration.MigrationSourceRules.Step;
-import dev.dunlin.node.testkit.Seeds;
+import dev.dunlin.testkit.Seeds;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package dev.dunlin.node.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Authority;
+import dev.dunlin.testkit.Authority;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;

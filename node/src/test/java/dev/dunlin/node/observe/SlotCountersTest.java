@@ -3,7 +3,7 @@ package dev.dunlin.node.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.SlotSet;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.stream.IntStream;

@@ -3,8 +3,8 @@ package dev.dunlin.node.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.testkit.Programs;
+import dev.dunlin.testkit.Ports;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

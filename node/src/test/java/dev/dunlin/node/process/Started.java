@@ -3,11 +3,11 @@ package dev.dunlin.node.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.NodeProgram;
-import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.server.RawConnection;
 import dev.dunlin.node.server.TestNodes;
 import dev.dunlin.node.testkit.Programs;
+import dev.dunlin.testkit.NodeProgram;
+import dev.dunlin.testkit.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package dev.dunlin.node.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.testkit.Await;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.formats.replication.RespText;
+import dev.dunlin.testkit.Await;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;

@@ -4,7 +4,7 @@ package dev.dunlin.node.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.node.replication.PsyncHandshake.Action;
 import dev.dunlin.node.replication.PsyncHandshake.Event;
 import dev.dunlin.node.replication.PsyncHandshake.Failure;

@@ -5,7 +5,7 @@ import static dev.dunlin.formats.replication.RespText.resp;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Await;
+import dev.dunlin.testkit.Await;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;

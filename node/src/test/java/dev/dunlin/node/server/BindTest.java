@@ -3,8 +3,8 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.testkit.Ports;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;

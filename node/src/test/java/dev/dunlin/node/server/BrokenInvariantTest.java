@@ -4,7 +4,7 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.Invariant;
 import dev.dunlin.node.loop.NextTurn;
 import dev.dunlin.node.loop.NodeLoop;
 import io.netty.channel.DefaultEventLoop;

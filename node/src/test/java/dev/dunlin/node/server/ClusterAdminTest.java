@@ -11,8 +11,8 @@ import static dev.dunlin.node.server.JudgedCluster.size;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.command.Judge;
+import dev.dunlin.testkit.Repetition;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;

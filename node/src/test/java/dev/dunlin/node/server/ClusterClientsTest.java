@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.clusterbus.testkit.Repetition;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.testkit.Repetition;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package dev.dunlin.node.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.clusterbus.testkit.Repetition;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.testkit.Repetition;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;

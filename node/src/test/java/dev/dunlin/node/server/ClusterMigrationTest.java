@@ -15,8 +15,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.clusterbus.model.InternalSecret;
-import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.command.Judge;
+import dev.dunlin.testkit.Repetition;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

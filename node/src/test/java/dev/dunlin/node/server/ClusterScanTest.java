@@ -3,8 +3,8 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.model.Slot;
-import dev.dunlin.node.testkit.Seeds;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.testkit.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

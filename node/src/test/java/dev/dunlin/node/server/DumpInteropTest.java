@@ -3,9 +3,9 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.command.RandomCommands;
 import dev.dunlin.node.tools.CheckRdb;
+import dev.dunlin.testkit.Ports;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

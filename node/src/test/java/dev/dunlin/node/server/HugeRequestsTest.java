@@ -3,12 +3,12 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandTable;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.server.HugeRequests.Size;
-import dev.dunlin.node.testkit.Seeds;
+import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

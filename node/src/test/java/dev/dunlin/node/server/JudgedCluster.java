@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dunlin.node.command.Judge;
 import dev.dunlin.node.command.ReferenceServer;
 import dev.dunlin.node.testkit.InfoField;
-import dev.dunlin.node.testkit.Seeds;
+import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

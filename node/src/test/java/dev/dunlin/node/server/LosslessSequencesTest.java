@@ -5,8 +5,8 @@ import static dev.dunlin.node.server.LosslessCluster.TAG;
 import static dev.dunlin.node.server.LosslessCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Await;
-import dev.dunlin.clusterbus.testkit.Repetition;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Repetition;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

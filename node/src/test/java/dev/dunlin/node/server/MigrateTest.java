@@ -3,7 +3,7 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.testkit.Ports;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;

@@ -7,8 +7,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.clusterbus.testkit.Authority;
-import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.testkit.Authority;
+import dev.dunlin.testkit.Ports;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -10,8 +10,8 @@ import static dev.dunlin.node.server.JudgedCluster.ok;
 import static dev.dunlin.node.server.JudgedCluster.replicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.command.Judge;
+import dev.dunlin.testkit.Repetition;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -3,8 +3,8 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Repetition;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

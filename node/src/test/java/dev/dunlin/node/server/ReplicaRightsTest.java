@@ -71,7 +71,7 @@ class ReplicaRightsTest {
             c.call("MULTI");
             c.call("GET", "k");
             // Nobody listens there.
-            follow(node, dev.dunlin.clusterbus.testkit.Ports.free());
+            follow(node, dev.dunlin.testkit.Ports.free());
             assertThat(c.call("EXEC"))
                     .startsWith(
                             "-EXECABORT Transaction discarded because of: MASTERDOWN Link with");

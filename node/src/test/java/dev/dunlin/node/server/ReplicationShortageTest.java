@@ -4,8 +4,8 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dunlin.node.command.CommandGenerator;
-import dev.dunlin.node.testkit.Seeds;
 import dev.dunlin.node.testkit.Shortage;
+import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

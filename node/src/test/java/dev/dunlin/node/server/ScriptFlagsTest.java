@@ -4,7 +4,7 @@ package dev.dunlin.node.server;
 import static dev.dunlin.node.server.TestNodes.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.testkit.Ports;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

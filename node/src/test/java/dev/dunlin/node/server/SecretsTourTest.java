@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.command.AclGenerator;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandTable;
+import dev.dunlin.testkit.Ports;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import static dev.dunlin.node.server.TestNodes.ask;
 import static dev.dunlin.node.server.TestNodes.info;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Repetition;
+import dev.dunlin.testkit.Repetition;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,10 +4,10 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.command.ReferenceServer;
 import dev.dunlin.node.command.RespConnection;
 import dev.dunlin.node.server.ServerProcess.Kind;
+import dev.dunlin.testkit.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.clusterbus.testkit.NodeProgram;
-import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.testkit.InfoField;
+import dev.dunlin.testkit.NodeProgram;
+import dev.dunlin.testkit.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.base.cluster.Slot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

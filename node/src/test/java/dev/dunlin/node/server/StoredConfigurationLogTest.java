@@ -4,8 +4,8 @@ package dev.dunlin.node.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
-import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandHarness;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.clusterbus.testkit.Await;
-import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.config.Settings;
 import dev.dunlin.node.persistence.aof.SystemDisk;
 import dev.dunlin.node.testkit.InfoField;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Ports;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.server;
 
-import dev.dunlin.clusterbus.testkit.Authority;
-import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.config.CommandLine;
 import dev.dunlin.node.config.Directives;
 import dev.dunlin.node.config.NetworkDirectives;
 import dev.dunlin.node.config.Settings;
+import dev.dunlin.testkit.Authority;
+import dev.dunlin.testkit.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

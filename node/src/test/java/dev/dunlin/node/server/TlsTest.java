@@ -4,8 +4,8 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.clusterbus.testkit.Await;
-import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.testkit.Await;
+import dev.dunlin.testkit.Ports;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.SslOptions;
 import java.io.IOException;

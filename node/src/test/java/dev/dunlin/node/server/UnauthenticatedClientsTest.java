@@ -3,8 +3,8 @@ package dev.dunlin.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Authority;
-import dev.dunlin.clusterbus.testkit.Ports;
+import dev.dunlin.testkit.Authority;
+import dev.dunlin.testkit.Ports;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,9 +4,9 @@ package dev.dunlin.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dunlin.clusterbus.testkit.Ports;
 import dev.dunlin.node.command.ReferenceServer;
 import dev.dunlin.node.config.CommandLine;
+import dev.dunlin.testkit.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;

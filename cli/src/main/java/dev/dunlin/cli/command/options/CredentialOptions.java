@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
+import dev.dunlin.base.file.SmallFile;
+import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ClientCredentials;
 import dev.dunlin.cli.Environment;
-import dev.dunlin.clusterbus.tls.SmallFile;
-import dev.dunlin.clusterbus.tls.TlsFiles;
 import dev.dunlin.controlplane.access.Tokens;
 import java.io.IOException;
 import java.nio.file.Path;

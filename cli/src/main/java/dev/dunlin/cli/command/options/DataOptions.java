@@ -2,6 +2,7 @@
 package dev.dunlin.cli.command.options;
 
 import dev.dunlin.backup.server.Servers;
+import dev.dunlin.base.secrets.NodeLogin;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Connection;
 import dev.dunlin.cli.Environment;
@@ -10,7 +11,6 @@ import dev.dunlin.cli.data.DataRun;
 import dev.dunlin.cli.local.ClusterDirectory;
 import dev.dunlin.cli.local.ClusterSecrets;
 import dev.dunlin.cli.local.ClusterState;
-import dev.dunlin.controlplane.secrets.NodeLogin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

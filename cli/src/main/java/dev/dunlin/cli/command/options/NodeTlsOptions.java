@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
+import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Environment;
-import dev.dunlin.clusterbus.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

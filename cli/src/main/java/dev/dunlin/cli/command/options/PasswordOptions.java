@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.command.options;
 
+import dev.dunlin.base.secrets.NodeLogin;
+import dev.dunlin.base.secrets.Passwords;
+import dev.dunlin.base.secrets.TlsFiles;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.Environment;
 import dev.dunlin.cli.ExitCode;
 import dev.dunlin.cli.command.session.Session;
-import dev.dunlin.clusterbus.tls.TlsFiles;
-import dev.dunlin.controlplane.secrets.NodeLogin;
-import dev.dunlin.controlplane.secrets.Passwords;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

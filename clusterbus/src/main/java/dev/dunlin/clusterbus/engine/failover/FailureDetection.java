@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.failover;
 
+import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.engine.membership.HeaderComposer;
 import dev.dunlin.clusterbus.engine.membership.Heartbeats;
 import dev.dunlin.clusterbus.engine.membership.Links;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Link;
 import dev.dunlin.clusterbus.engine.state.Node;
-import dev.dunlin.clusterbus.model.NodeFlags;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.wire.Fail;
 import java.util.ArrayList;
 import java.util.List;

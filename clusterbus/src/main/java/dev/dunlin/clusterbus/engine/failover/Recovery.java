@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.failover;
 
+import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.lossless.DiskFailover;
 import dev.dunlin.clusterbus.engine.lossless.Terms;
@@ -8,7 +9,6 @@ import dev.dunlin.clusterbus.engine.membership.HeaderComposer;
 import dev.dunlin.clusterbus.engine.membership.Heartbeats;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
-import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.Fail;

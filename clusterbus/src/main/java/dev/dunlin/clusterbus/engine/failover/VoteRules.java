@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.failover;
 
-import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.base.cluster.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a node votes for a replica (cluster spec, "Replica election and promotion").

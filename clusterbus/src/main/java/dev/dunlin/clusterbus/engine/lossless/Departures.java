@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.lossless;
 
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.engine.state.Core;
-import dev.dunlin.clusterbus.model.NodeId;
 import java.util.TreeMap;
 
 /// The nodes that an operator is about to remove or to move to another shard. They are neither members nor keepers for a minute.

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.lossless;
 
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.slots.Epochs;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.ShardRecord;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.model.SlotTransfer;
 import org.jspecify.annotations.Nullable;
 

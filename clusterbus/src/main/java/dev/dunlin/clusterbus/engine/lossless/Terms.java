@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.lossless;
 
+import dev.dunlin.base.Invariant;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.failover.WriteLease;
 import dev.dunlin.clusterbus.engine.state.Core;
-import dev.dunlin.clusterbus.model.Invariant;
 import dev.dunlin.clusterbus.model.Member;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.ShardRecord;
-import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;

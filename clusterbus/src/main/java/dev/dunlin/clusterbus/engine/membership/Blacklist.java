@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.membership;
 
-import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.wire.ext.ForgottenNodeExt;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.membership;
 
+import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.ShardId;
+import dev.dunlin.base.config.ConfigurationStamp;
 import dev.dunlin.clusterbus.engine.failover.FailureDetection;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
-import dev.dunlin.clusterbus.model.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
-import dev.dunlin.clusterbus.model.NodeFlags;
-import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.wire.Gossip;
 import dev.dunlin.clusterbus.wire.GossipEntry;
 import dev.dunlin.clusterbus.wire.ext.ConfigurationExt;

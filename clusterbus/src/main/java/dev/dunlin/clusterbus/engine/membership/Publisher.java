@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.membership;
 
+import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.clusterbus.engine.state.ClusterTable;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
-import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import dev.dunlin.clusterbus.wire.BusMessage;
 import dev.dunlin.clusterbus.wire.LightPublish;

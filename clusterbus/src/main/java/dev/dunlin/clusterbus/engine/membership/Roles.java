@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.membership;
 
+import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.clusterbus.engine.Effect;
 import dev.dunlin.clusterbus.engine.HostStatus;
 import dev.dunlin.clusterbus.engine.failover.ManualFailover;
@@ -9,7 +10,6 @@ import dev.dunlin.clusterbus.engine.lossless.RecordSlots;
 import dev.dunlin.clusterbus.engine.state.ClusterTable;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
-import dev.dunlin.clusterbus.model.NodeFlags;
 import dev.dunlin.clusterbus.model.ShardRecord;
 import dev.dunlin.clusterbus.wire.BusHeader;
 import org.jspecify.annotations.Nullable;

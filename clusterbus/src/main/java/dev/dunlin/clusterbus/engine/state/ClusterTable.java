@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.state;
 
-import dev.dunlin.clusterbus.model.Invariant;
-import dev.dunlin.clusterbus.model.NodeFlags;
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.base.Invariant;
+import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.SlotOwners;
-import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.state;
 
+import dev.dunlin.base.cluster.NodeFlags;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.ShardId;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.config.ConfigurationStamp;
 import dev.dunlin.clusterbus.engine.VoterSet;
 import dev.dunlin.clusterbus.engine.membership.NumericAddress;
 import dev.dunlin.clusterbus.model.ClientEndpoints;
-import dev.dunlin.clusterbus.model.ConfigurationStamp;
 import dev.dunlin.clusterbus.model.HistoryStamp;
 import dev.dunlin.clusterbus.model.InternalSecret;
 import dev.dunlin.clusterbus.model.KeptRecord;
 import dev.dunlin.clusterbus.model.Location;
 import dev.dunlin.clusterbus.model.NodeAddress;
-import dev.dunlin.clusterbus.model.NodeFlags;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.ShardId;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.clusterbus.wire.ext.HistoryExt;
 import java.util.Objects;
 import java.util.TreeMap;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.engine.state;
 
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.ShardId;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.engine.membership.Membership;
 import dev.dunlin.clusterbus.model.KeptRecord;
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.ShardId;
 import dev.dunlin.clusterbus.model.ShardRecord;
-import dev.dunlin.clusterbus.model.SlotSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -3,13 +3,13 @@ package dev.dunlin.clusterbus.engine.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.engine.EngineHarness;
 import dev.dunlin.clusterbus.engine.failover.VoteRules.Ballot;
 import dev.dunlin.clusterbus.engine.failover.VoteRules.Denial;
 import dev.dunlin.clusterbus.engine.failover.VoteRules.Incumbent;
 import dev.dunlin.clusterbus.engine.failover.VoteRules.Vote;
 import dev.dunlin.clusterbus.engine.failover.VoteRules.Voter;
-import dev.dunlin.clusterbus.model.NodeId;
 import org.junit.jupiter.api.Test;
 
 class VoteRulesTest {

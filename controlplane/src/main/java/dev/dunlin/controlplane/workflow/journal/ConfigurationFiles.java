@@ -3,9 +3,9 @@ package dev.dunlin.controlplane.workflow.journal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.clusterbus.model.StoredConfiguration;
-import dev.dunlin.controlplane.topology.Sha256;
-import dev.dunlin.controlplane.workflow.AtomicFile;
+import dev.dunlin.base.Sha256;
+import dev.dunlin.base.config.StoredConfiguration;
+import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.controlplane.workflow.PlanCache;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,10 +3,10 @@ package dev.dunlin.controlplane.workflow.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.topology.ClusterNode;
-import dev.dunlin.controlplane.workflow.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

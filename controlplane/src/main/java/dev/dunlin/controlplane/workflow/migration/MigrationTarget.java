@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.migration;
 
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.Info;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.NodeMemory;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.DurabilityStatus;
-import dev.dunlin.controlplane.nodeclient.Info;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
-import dev.dunlin.controlplane.nodeclient.NodeMemory;
-import dev.dunlin.controlplane.topology.ClusterNode;
-import dev.dunlin.controlplane.topology.HostPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

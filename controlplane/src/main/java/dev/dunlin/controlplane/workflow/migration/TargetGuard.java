@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.migration;
 
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.NodeMemory;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.NodeException.Reason;
-import dev.dunlin.controlplane.nodeclient.NodeMemory;
-import dev.dunlin.controlplane.topology.HostPort;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
-import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
 import dev.dunlin.controlplane.nodeclient.Voting;
 import dev.dunlin.controlplane.planner.PlacementPlanner;
 import dev.dunlin.controlplane.planner.PlannedMigration;
-import dev.dunlin.controlplane.topology.ClusterNode;
-import dev.dunlin.controlplane.topology.Topology;
 import dev.dunlin.controlplane.workflow.journal.Cordons;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.controlplane.topology.ClusterNode;
-import dev.dunlin.controlplane.topology.Topology;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.Topology;
 import java.util.ArrayList;
 import java.util.List;
 

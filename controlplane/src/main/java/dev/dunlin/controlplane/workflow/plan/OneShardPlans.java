@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.ConfigurationCommands;
-import dev.dunlin.controlplane.nodeclient.Info;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.Voting;
-import dev.dunlin.controlplane.topology.ClusterNode;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
-import dev.dunlin.clusterbus.model.NodeId;
+import dev.dunlin.base.Sha256;
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.controlplane.load.Metric;
-import dev.dunlin.controlplane.topology.Sha256;
 import dev.dunlin.controlplane.workflow.journal.JournalCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.Info;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.nodeclient.Info;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.ShardDurability;
-import dev.dunlin.controlplane.topology.ClusterNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

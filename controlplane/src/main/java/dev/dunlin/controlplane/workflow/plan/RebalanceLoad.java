@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.NodeMemory;
+import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.controlplane.load.Metric;
 import dev.dunlin.controlplane.load.ShardUsage;
 import dev.dunlin.controlplane.load.Usage;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
-import dev.dunlin.controlplane.nodeclient.NodeMemory;
 import dev.dunlin.controlplane.planner.LoadPlanner;
 import dev.dunlin.controlplane.planner.PlannedMigration;
 import dev.dunlin.controlplane.planner.ShardSlots;
-import dev.dunlin.controlplane.topology.ClusterNode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -5,11 +5,11 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import dev.dunlin.clusterbus.model.ConfigItem;
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.config.ConfigItem;
 import dev.dunlin.controlplane.topology.Durability;
-import dev.dunlin.controlplane.topology.HostPort;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.plan;
 
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.cluster.Topology;
 import dev.dunlin.controlplane.planner.PlannedMigration;
-import dev.dunlin.controlplane.topology.ClusterNode;
-import dev.dunlin.controlplane.topology.Topology;
 import dev.dunlin.controlplane.workflow.journal.Workflow;
 import java.util.ArrayList;
 import java.util.List;

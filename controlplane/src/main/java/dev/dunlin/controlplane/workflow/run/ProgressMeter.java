@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.run;
 
-import dev.dunlin.controlplane.topology.HostPort;
+import dev.dunlin.base.cluster.HostPort;
 import dev.dunlin.controlplane.workflow.journal.Progress;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

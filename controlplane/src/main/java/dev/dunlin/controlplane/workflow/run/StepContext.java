@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.controlplane.workflow.run;
 
+import dev.dunlin.base.cluster.ClusterNode;
 import dev.dunlin.controlplane.nodeclient.ClusterSnapshot;
 import dev.dunlin.controlplane.nodeclient.NodeClient;
 import dev.dunlin.controlplane.nodeclient.NodeException;
 import dev.dunlin.controlplane.nodeclient.Reply;
-import dev.dunlin.controlplane.topology.ClusterNode;
 import dev.dunlin.controlplane.workflow.journal.BackoffLimits;
 import dev.dunlin.controlplane.workflow.journal.Failure;
 import dev.dunlin.controlplane.workflow.journal.KnownNodes;

@@ -4,14 +4,14 @@ package dev.dunlin.node.command.args;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.HeapBudget;
 import dev.dunlin.formats.memory.Memory;
-import dev.dunlin.node.heap.HeapBudget;
-import dev.dunlin.node.keyspace.KeySlot;
-import dev.dunlin.node.offheap.HashIndex;
-import dev.dunlin.node.resp.Decimal;
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.resp.Requests;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.stream.Texts;
+import dev.dunlin.store.keyspace.KeySlot;
+import dev.dunlin.store.offheap.HashIndex;
+import dev.dunlin.store.value.stream.Texts;
 
 /// The arguments of the running command, as addresses and lengths in native memory. Argument 0 is the command's name.
 ///

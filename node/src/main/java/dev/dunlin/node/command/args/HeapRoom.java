@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.args;
 
-import static dev.dunlin.node.heap.HeapBudget.UNCHECKED_BYTES;
+import static dev.dunlin.base.HeapBudget.UNCHECKED_BYTES;
 
+import dev.dunlin.base.HeapBudget;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.heap.HeapAccount;
-import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.resp.RespError;
 
 /// Refuses a command that would copy more into the Java heap than there is room for, because a full heap ends the node.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.args;
 
-import dev.dunlin.node.resp.Decimal;
+import dev.dunlin.formats.number.Decimal;
 import java.util.List;
 import java.util.function.IntConsumer;
 

@@ -7,8 +7,8 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.array.ArrayCursor;
-import dev.dunlin.node.value.array.ArrayValue;
+import dev.dunlin.store.value.array.ArrayCursor;
+import dev.dunlin.store.value.array.ArrayValue;
 import java.util.List;
 import java.util.Locale;
 

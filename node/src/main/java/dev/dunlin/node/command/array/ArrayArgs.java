@@ -7,12 +7,12 @@ import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.support.Lookup;
-import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.Values;
-import dev.dunlin.node.value.array.ArrayCursor;
-import dev.dunlin.node.value.array.ArrayValue;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.value.Values;
+import dev.dunlin.store.value.array.ArrayCursor;
+import dev.dunlin.store.value.array.ArrayValue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -14,7 +14,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.array.ArrayValue;
+import dev.dunlin.store.value.array.ArrayValue;
 import java.util.List;
 
 /// The table of all array commands, and the handlers of those that write. Each write is logged as it came.

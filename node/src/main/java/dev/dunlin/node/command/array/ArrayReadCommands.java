@@ -6,9 +6,9 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.array.ArrayCursor;
-import dev.dunlin.node.value.array.ArrayNode;
-import dev.dunlin.node.value.array.ArrayValue;
+import dev.dunlin.store.value.array.ArrayCursor;
+import dev.dunlin.store.value.array.ArrayNode;
+import dev.dunlin.store.value.array.ArrayValue;
 import org.jspecify.annotations.Nullable;
 
 /// The array commands that return elements and sizes.

@@ -2,9 +2,9 @@
 package dev.dunlin.node.command.array;
 
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.command.args.HeapRoom;
-import dev.dunlin.node.resp.Decimal;
-import dev.dunlin.node.value.string.LongDouble;
+import dev.dunlin.store.value.string.LongDouble;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;

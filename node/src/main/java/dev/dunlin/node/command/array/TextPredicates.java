@@ -10,7 +10,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.string.Glob;
+import dev.dunlin.store.value.string.Glob;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

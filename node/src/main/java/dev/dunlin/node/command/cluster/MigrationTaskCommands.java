@@ -6,11 +6,11 @@ import static dev.dunlin.node.command.cluster.SlotMigrationCommands.number;
 import static dev.dunlin.node.command.cluster.SlotMigrationCommands.refused;
 import static dev.dunlin.node.command.cluster.SlotMigrationCommands.text;
 
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotRange;
+import dev.dunlin.base.cluster.SlotSet;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.SlotRange;
-import dev.dunlin.clusterbus.model.SlotSet;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.SlotMigrationInfo;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.cluster;
 
-import dev.dunlin.clusterbus.model.NodeId;
-import dev.dunlin.clusterbus.model.SlotSet;
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
-import dev.dunlin.node.keyspace.MigratingSlots;
-import dev.dunlin.node.keyspace.OpenSlots;
-import dev.dunlin.node.resp.Decimal;
+import dev.dunlin.store.keyspace.MigratingSlots;
+import dev.dunlin.store.keyspace.OpenSlots;
 import java.util.function.Consumer;
 
 /// Applies what a primary logs about its slot migrations, in the replication stream or in an append-only file. A replica needs it

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.connection;
 
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.acl.Users;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.ClientLine;
@@ -8,7 +9,6 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.RespError;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -3,7 +3,7 @@ package dev.dunlin.node.command.docs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.Invariant;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.resp.ReplyWriter;
 import java.io.IOException;

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.generic;
 
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.base.cluster.Slot;
 import dev.dunlin.clusterbus.model.ClusterView;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.clusterbus.model.NodeView;
-import dev.dunlin.clusterbus.model.Slot;
 import dev.dunlin.node.cluster.ClientPorts;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.support.ScanOptions;
-import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.string.Glob;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.value.string.Glob;
 import org.jspecify.annotations.Nullable;
 
 /// CLUSTERSCAN of Valkey 9.1 iterates over the keys of a whole cluster, in the order of the slots.

@@ -12,10 +12,10 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.offheap.Entry;
 import java.util.List;
 
 /// EXPIRE, TTL, PERSIST and the other commands about the expiry of keys.

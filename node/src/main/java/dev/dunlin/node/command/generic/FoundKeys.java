@@ -4,8 +4,8 @@ package dev.dunlin.node.command.generic;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.support.ScanOptions;
-import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
+import dev.dunlin.store.offheap.Entry;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
 

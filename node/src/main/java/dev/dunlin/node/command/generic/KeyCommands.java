@@ -14,13 +14,13 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.args.Reach;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.TimedHash;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.collection.HashValue;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.TimedHash;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.collection.HashValue;
 import java.util.List;
 
 /// DEL, EXISTS, RENAME, COPY and the other commands about keys of any type, except for their expiry, iteration and internals.

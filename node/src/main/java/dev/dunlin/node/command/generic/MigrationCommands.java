@@ -19,9 +19,9 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.args.Secrets;
-import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.store.keyspace.Database;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 

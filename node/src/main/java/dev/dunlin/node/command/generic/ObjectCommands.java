@@ -7,17 +7,17 @@ import static dev.dunlin.node.command.args.Flag.LOADING;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
-import dev.dunlin.node.keyspace.AccessStamp;
-import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.encoding.EncodingName;
+import dev.dunlin.store.keyspace.AccessStamp;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.encoding.EncodingName;
 import java.util.List;
 
 /// OBJECT: how a value is stored.

@@ -9,10 +9,10 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.ScanOptions;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.string.Glob;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.string.Glob;
 import java.util.List;
 
 /// SCAN and KEYS: iterate over all keys, in steps or at once. CLUSTERSCAN is in [ClusterScan]; HSCAN, SSCAN and ZSCAN are with

@@ -3,7 +3,7 @@ package dev.dunlin.node.command.generic;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.clusterbus.model.Slot;
+import dev.dunlin.base.cluster.Slot;
 
 /// A short hash tag for each slot, so that clients send a text with this tag to the owner of the slot.
 ///

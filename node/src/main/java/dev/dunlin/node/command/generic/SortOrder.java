@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
-import dev.dunlin.node.offheap.Collation;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.store.offheap.Collation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

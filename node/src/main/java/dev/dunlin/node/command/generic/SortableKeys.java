@@ -6,9 +6,9 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.list.Lists;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.value.collection.ListValue;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.collection.ListValue;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -11,8 +11,8 @@ import static dev.dunlin.node.command.args.Flag.STALE;
 import static dev.dunlin.node.command.scripting.Scripting.guarded;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.clusterbus.model.ConfigItem;
-import dev.dunlin.clusterbus.model.StoredConfiguration;
+import dev.dunlin.base.config.ConfigItem;
+import dev.dunlin.base.config.StoredConfiguration;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;

@@ -7,7 +7,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.FieldExpiry;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.log.Effects;
-import dev.dunlin.node.value.collection.HashValue;
+import dev.dunlin.store.value.collection.HashValue;
 import java.util.ArrayList;
 import java.util.List;
 

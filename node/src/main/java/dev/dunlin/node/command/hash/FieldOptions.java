@@ -6,7 +6,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.support.ExpiryTime;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.collection.HashValue;
+import dev.dunlin.store.value.collection.HashValue;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;

@@ -8,6 +8,7 @@ import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
@@ -16,11 +17,10 @@ import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.ElementScan;
 import dev.dunlin.node.command.support.ScanOptions;
-import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.collection.HashValue;
-import dev.dunlin.node.value.string.LongDouble;
+import dev.dunlin.store.value.collection.HashValue;
+import dev.dunlin.store.value.string.LongDouble;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

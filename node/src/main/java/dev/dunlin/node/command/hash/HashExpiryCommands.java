@@ -12,7 +12,7 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.collection.HashValue;
+import dev.dunlin.store.value.collection.HashValue;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.collection.HashValue;
+import dev.dunlin.store.value.collection.HashValue;
 
 /// HRANDFIELD: `HRANDFIELD key [count [WITHVALUES]]`.
 final class HashRandomCommand {

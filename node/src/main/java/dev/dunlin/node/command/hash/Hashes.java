@@ -5,9 +5,9 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.FieldExpiry;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.support.Lookup;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.value.Values;
-import dev.dunlin.node.value.collection.HashValue;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.value.Values;
+import dev.dunlin.store.value.collection.HashValue;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up the hashes that commands name.

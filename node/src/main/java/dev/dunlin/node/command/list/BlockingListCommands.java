@@ -13,8 +13,8 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.KeyWait;
-import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
+import dev.dunlin.store.keyspace.ValueKind;
 import java.util.List;
 
 /// BLPOP, BRPOP, BLMOVE, BRPOPLPUSH and BLMPOP: they take from a list, or wait until there is one.

@@ -15,7 +15,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.collection.ListValue;
+import dev.dunlin.store.value.collection.ListValue;
 import java.util.List;
 
 /// LPUSH, LRANGE and every other command of lists that does not block.

@@ -7,11 +7,11 @@ import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.collection.ListValue;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Allocator;
+import dev.dunlin.store.value.collection.ListValue;
 
 /// Removes elements from lists and replies with them, both for commands that find elements at once and for
 /// clients that have waited for them.

@@ -7,7 +7,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.collection.ListValue;
+import dev.dunlin.store.value.collection.ListValue;
 import java.util.Arrays;
 
 /// LPOS: the positions of an element in a list.

@@ -4,9 +4,9 @@ package dev.dunlin.node.command.list;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.support.Lookup;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.value.Values;
-import dev.dunlin.node.value.collection.ListValue;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.value.Values;
+import dev.dunlin.store.value.collection.ListValue;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up the lists that commands name, and completes changes to them.

@@ -10,6 +10,7 @@ import static dev.dunlin.node.command.args.Flag.NOSCRIPT;
 import static dev.dunlin.node.command.args.Flag.PUBSUB;
 import static dev.dunlin.node.command.args.Flag.STALE;
 
+import dev.dunlin.base.HeapBudget;
 import dev.dunlin.clusterbus.model.Bytes;
 import dev.dunlin.clusterbus.wire.BusCodec;
 import dev.dunlin.clusterbus.wire.PublishBody;
@@ -24,13 +25,12 @@ import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.args.NativeCopy;
 import dev.dunlin.node.command.args.Reach;
 import dev.dunlin.node.command.docs.HelpText;
-import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.pubsub.Subscriber;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.string.Glob;
+import dev.dunlin.store.value.string.Glob;
 import java.util.ArrayList;
 import java.util.List;
 

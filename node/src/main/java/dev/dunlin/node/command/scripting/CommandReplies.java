@@ -2,10 +2,10 @@
 package dev.dunlin.node.command.scripting;
 
 import dev.dunlin.formats.memory.Memory;
-import dev.dunlin.node.lua.LuaNumbers;
-import dev.dunlin.node.lua.LuaState;
-import dev.dunlin.node.lua.LuaString;
-import dev.dunlin.node.lua.LuaTable;
+import dev.dunlin.lua.LuaNumbers;
+import dev.dunlin.lua.LuaState;
+import dev.dunlin.lua.LuaString;
+import dev.dunlin.lua.LuaTable;
 import dev.dunlin.node.resp.RespError;
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.scripting;
 
+import dev.dunlin.base.HeapBudget;
+import dev.dunlin.lua.LuaFunction;
+import dev.dunlin.lua.LuaState;
+import dev.dunlin.lua.LuaString;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.stats.KeyspaceStats;
-import dev.dunlin.node.heap.HeapBudget;
-import dev.dunlin.node.keyspace.FunctionLibraries;
-import dev.dunlin.node.lua.LuaFunction;
-import dev.dunlin.node.lua.LuaState;
-import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.store.keyspace.FunctionLibraries;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

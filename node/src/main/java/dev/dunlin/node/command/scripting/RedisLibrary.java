@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.scripting;
 
+import dev.dunlin.lua.Arguments;
+import dev.dunlin.lua.Builtin;
+import dev.dunlin.lua.LuaBuffer;
+import dev.dunlin.lua.LuaError;
+import dev.dunlin.lua.LuaFunction;
+import dev.dunlin.lua.LuaNumbers;
+import dev.dunlin.lua.LuaState;
+import dev.dunlin.lua.LuaString;
+import dev.dunlin.lua.LuaTable;
+import dev.dunlin.lua.Ops;
+import dev.dunlin.lua.library.Libraries;
 import dev.dunlin.node.config.Version;
-import dev.dunlin.node.lua.Arguments;
-import dev.dunlin.node.lua.Builtin;
-import dev.dunlin.node.lua.LuaBuffer;
-import dev.dunlin.node.lua.LuaError;
-import dev.dunlin.node.lua.LuaFunction;
-import dev.dunlin.node.lua.LuaNumbers;
-import dev.dunlin.node.lua.LuaState;
-import dev.dunlin.node.lua.LuaString;
-import dev.dunlin.node.lua.LuaTable;
-import dev.dunlin.node.lua.Ops;
-import dev.dunlin.node.lua.library.Libraries;
 import dev.dunlin.node.resp.RespError;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

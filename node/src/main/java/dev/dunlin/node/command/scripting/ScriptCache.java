@@ -3,10 +3,10 @@ package dev.dunlin.node.command.scripting;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.base.HeapBudget;
+import dev.dunlin.lua.LuaFunction;
+import dev.dunlin.lua.compile.Chunk;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.heap.HeapBudget;
-import dev.dunlin.node.lua.LuaFunction;
-import dev.dunlin.node.lua.compile.Chunk;
 import dev.dunlin.node.resp.RespError;
 import java.util.HashMap;
 import java.util.Iterator;

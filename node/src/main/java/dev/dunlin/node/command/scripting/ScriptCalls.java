@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.scripting;
 
+import dev.dunlin.base.HeapBudget;
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.number.ScoreText;
+import dev.dunlin.lua.LuaError;
+import dev.dunlin.lua.LuaState;
+import dev.dunlin.lua.LuaString;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -9,13 +14,8 @@ import dev.dunlin.node.command.CommandRunner;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.config.BufferShares;
-import dev.dunlin.node.heap.HeapBudget;
-import dev.dunlin.node.lua.LuaError;
-import dev.dunlin.node.lua.LuaState;
-import dev.dunlin.node.lua.LuaString;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.resp.ScoreText;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;

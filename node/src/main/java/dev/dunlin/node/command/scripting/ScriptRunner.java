@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.scripting;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.Invariant;
+import dev.dunlin.lua.LuaAbort;
+import dev.dunlin.lua.LuaError;
+import dev.dunlin.lua.LuaFunction;
+import dev.dunlin.lua.LuaState;
+import dev.dunlin.lua.LuaString;
+import dev.dunlin.lua.LuaTable;
 import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.Shutdown;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.lua.LuaAbort;
-import dev.dunlin.node.lua.LuaError;
-import dev.dunlin.node.lua.LuaFunction;
-import dev.dunlin.node.lua.LuaState;
-import dev.dunlin.node.lua.LuaString;
-import dev.dunlin.node.lua.LuaTable;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
 import java.util.concurrent.TimeUnit;

@@ -10,7 +10,7 @@
 ///                     [ScriptCalls]        redis.call: values -> a command -> values
 /// ```
 ///
-/// The language itself is in [dev.dunlin.node.lua].
+/// The language itself is in [dev.dunlin.lua].
 @NullMarked
 package dev.dunlin.node.command.scripting;
 

@@ -12,10 +12,10 @@ import dev.dunlin.node.command.Watches;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.Reach;
-import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.persistence.api.Persistence;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.store.keyspace.Database;
 import java.util.List;
 
 /// FLUSHDB, FLUSHALL, SWAPDB, DBSIZE: commands about whole databases.

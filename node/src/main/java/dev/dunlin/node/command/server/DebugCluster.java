@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.server;
 
+import dev.dunlin.base.cluster.NodeId;
 import dev.dunlin.clusterbus.ClusterBus;
-import dev.dunlin.clusterbus.model.NodeId;
 import dev.dunlin.node.cluster.ClusterMember;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;

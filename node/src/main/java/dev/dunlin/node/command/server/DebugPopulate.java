@@ -9,10 +9,10 @@ import dev.dunlin.node.command.NodeServices;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.NativeCopy;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
 import java.util.Arrays;
 
 /// `DEBUG POPULATE count [prefix [size]]`: creates the strings `prefix:0`, `prefix:1` and so on, unless the keys exist.

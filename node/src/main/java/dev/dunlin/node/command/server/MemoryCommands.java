@@ -16,11 +16,11 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.command.support.KeyMemory;
-import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.observe.InfoFacts;
 import dev.dunlin.node.observe.MemoryReport;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.store.keyspace.Database;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,11 +5,11 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.support.WorkLimit;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.collection.SetMember;
-import dev.dunlin.node.value.collection.SetValue;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.value.collection.SetMember;
+import dev.dunlin.store.value.collection.SetValue;
 import java.util.Arrays;
 
 /// What intersections, unions and differences have in common: where their sets come from, and where the results go.

@@ -14,10 +14,10 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.ElementScan;
 import dev.dunlin.node.command.support.ScanOptions;
-import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.collection.SetMember;
-import dev.dunlin.node.value.collection.SetValue;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.value.collection.SetMember;
+import dev.dunlin.store.value.collection.SetValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -3,10 +3,10 @@ package dev.dunlin.node.command.set;
 
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
-import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.collection.SetMember;
-import dev.dunlin.node.value.collection.SetValue;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.value.collection.SetMember;
+import dev.dunlin.store.value.collection.SetValue;
 
 /// SDIFF and SDIFFSTORE: the members of the first set that are in none of the others.
 ///

@@ -5,11 +5,11 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
-import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.collection.SetMember;
-import dev.dunlin.node.value.collection.SetValue;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.value.collection.SetMember;
+import dev.dunlin.store.value.collection.SetValue;
 import java.util.List;
 
 /// SINTER, SINTERSTORE and SINTERCARD: each member of the smallest set is looked up in the others, smaller sets first.

@@ -3,15 +3,15 @@ package dev.dunlin.node.command.set;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dunlin.base.HeapBudget;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
-import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.collection.SetMember;
-import dev.dunlin.node.value.collection.SetValue;
+import dev.dunlin.store.value.collection.SetMember;
+import dev.dunlin.store.value.collection.SetValue;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,9 +3,9 @@ package dev.dunlin.node.command.set;
 
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
-import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.collection.SetValue;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.value.collection.SetValue;
 import java.util.Arrays;
 
 /// SUNION and SUNIONSTORE: the members of all sets are copied into one.

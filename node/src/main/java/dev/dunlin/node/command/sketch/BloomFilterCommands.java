@@ -14,7 +14,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.sketch.BloomFilter;
+import dev.dunlin.store.value.sketch.BloomFilter;
 import java.util.List;
 
 /// BF.ADD and the other commands about Bloom filters, except for BF.SCANDUMP and BF.LOADCHUNK.

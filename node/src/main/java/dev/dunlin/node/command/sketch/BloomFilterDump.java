@@ -7,7 +7,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.sketch.BloomFilter;
+import dev.dunlin.store.value.sketch.BloomFilter;
 import io.netty.buffer.ByteBuf;
 
 /// BF.SCANDUMP and BF.LOADCHUNK: copy a filter in pieces.

@@ -15,7 +15,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.support.WorkLimit;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.sketch.CountMinSketch;
+import dev.dunlin.store.value.sketch.CountMinSketch;
 import java.util.Arrays;
 import java.util.List;
 

@@ -16,7 +16,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.sketch.CuckooFilter;
+import dev.dunlin.store.value.sketch.CuckooFilter;
 import java.util.List;
 
 /// CF.ADD and the other commands about cuckoo filters, except for CF.SCANDUMP and CF.LOADCHUNK.

@@ -7,7 +7,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.sketch.CuckooFilter;
+import dev.dunlin.store.value.sketch.CuckooFilter;
 import io.netty.buffer.ByteBuf;
 
 /// CF.SCANDUMP and CF.LOADCHUNK: copy a filter in pieces, numbered as in [BloomFilterDump].

@@ -4,6 +4,7 @@ package dev.dunlin.node.command.sketch;
 import static dev.dunlin.node.command.args.CommandException.check;
 
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.number.DoubleParser;
 import dev.dunlin.formats.sketch.SketchType;
 import dev.dunlin.node.acl.Need;
 import dev.dunlin.node.command.Command;
@@ -15,12 +16,11 @@ import dev.dunlin.node.command.args.Flag;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.args.Reach;
 import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.sketch.SketchValue;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.sketch.SketchValue;
 import java.util.Locale;
 import java.util.function.DoublePredicate;
 

@@ -16,7 +16,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.sketch.TDigest;
+import dev.dunlin.store.value.sketch.TDigest;
 import java.util.List;
 
 /// TDIGEST.ADD and the other commands that create, change and describe t-digests. [TDigestQueries] has those that ask them.

@@ -8,7 +8,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.sketch.TDigest;
+import dev.dunlin.store.value.sketch.TDigest;
 import java.util.ArrayList;
 import java.util.List;
 

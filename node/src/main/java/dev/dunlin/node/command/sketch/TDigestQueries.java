@@ -6,8 +6,8 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.sketch.Distribution;
-import dev.dunlin.node.value.sketch.TDigest;
+import dev.dunlin.store.value.sketch.Distribution;
+import dev.dunlin.store.value.sketch.TDigest;
 
 /// TDIGEST.QUANTILE and the other questions to t-digests.
 final class TDigestQueries {

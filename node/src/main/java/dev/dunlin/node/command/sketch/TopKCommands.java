@@ -7,6 +7,7 @@ import static dev.dunlin.node.command.args.Flag.WRITE;
 import static dev.dunlin.node.command.sketch.Sketches.fact;
 import static dev.dunlin.node.command.sketch.Sketches.row;
 
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.formats.sketch.TopKLayout;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
@@ -14,10 +15,9 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.support.WorkLimit;
-import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.sketch.TopK;
+import dev.dunlin.store.value.sketch.TopK;
 import java.util.List;
 import java.util.Locale;
 

@@ -13,9 +13,9 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.KeyWait;
-import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.collection.SortedSetValue;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.value.collection.SortedSetValue;
 import java.util.List;
 
 /// BZPOPMIN, BZPOPMAX and BZMPOP: they take from one end of a sorted set, or wait until there is one.

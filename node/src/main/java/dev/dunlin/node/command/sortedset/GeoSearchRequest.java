@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sortedset;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.Invariant;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.geo.GeoArea;
-import dev.dunlin.node.value.geo.GeoPolygon;
-import dev.dunlin.node.value.geo.GeoShape;
-import dev.dunlin.node.value.geo.Geohash;
+import dev.dunlin.store.value.geo.GeoArea;
+import dev.dunlin.store.value.geo.GeoPolygon;
+import dev.dunlin.store.value.geo.GeoShape;
+import dev.dunlin.store.value.geo.Geohash;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.collection.SortedSetValue;
+import dev.dunlin.store.value.collection.SortedSetValue;
 
 /// One end of a range of members: `[b`, `(b`, or `-` and `+` for before and after all members.
 ///

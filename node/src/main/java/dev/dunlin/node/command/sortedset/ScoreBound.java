@@ -2,11 +2,11 @@
 package dev.dunlin.node.command.sortedset;
 
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.number.DoubleParser;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.collection.SortedSetValue;
+import dev.dunlin.store.value.collection.SortedSetValue;
 
 /// One end of a range of scores: `1.5`, `(1.5`, `-inf`.
 record ScoreBound(double score, boolean exclusive) {

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sortedset;
 
+import dev.dunlin.formats.number.DoubleParser;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.support.WorkLimit;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Allocator;
-import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.collection.SortedSetBuilder;
-import dev.dunlin.node.value.collection.SortedSetValue;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Allocator;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.collection.SortedSetBuilder;
+import dev.dunlin.store.value.collection.SortedSetValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

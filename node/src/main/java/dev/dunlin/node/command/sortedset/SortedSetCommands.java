@@ -8,6 +8,7 @@ import static dev.dunlin.node.command.args.Flag.MOVABLEKEYS;
 import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
+import dev.dunlin.formats.number.ScoreText;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
@@ -18,8 +19,7 @@ import dev.dunlin.node.command.support.ScanOptions;
 import dev.dunlin.node.resp.DoubleText;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.resp.ScoreText;
-import dev.dunlin.node.value.collection.SortedSetValue;
+import dev.dunlin.store.value.collection.SortedSetValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

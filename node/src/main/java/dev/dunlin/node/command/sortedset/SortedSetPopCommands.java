@@ -8,7 +8,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.collection.SortedSetValue;
+import dev.dunlin.store.value.collection.SortedSetValue;
 
 /// ZPOPMIN, ZPOPMAX and ZMPOP: removing elements from one end.
 ///

@@ -6,7 +6,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.collection.SortedSetValue;
+import dev.dunlin.store.value.collection.SortedSetValue;
 
 /// ZRANDMEMBER: `ZRANDMEMBER key [count [WITHSCORES]]`.
 final class SortedSetRandomCommand {

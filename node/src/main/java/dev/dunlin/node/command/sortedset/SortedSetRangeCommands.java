@@ -6,8 +6,8 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.collection.SortedSetBuilder;
-import dev.dunlin.node.value.collection.SortedSetValue;
+import dev.dunlin.store.value.collection.SortedSetBuilder;
+import dev.dunlin.store.value.collection.SortedSetValue;
 import org.jspecify.annotations.Nullable;
 
 /// Ranges of sorted sets, by rank, score or member: read, counted, stored and removed.

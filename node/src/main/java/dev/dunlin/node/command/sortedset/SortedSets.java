@@ -4,11 +4,11 @@ package dev.dunlin.node.command.sortedset;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.support.Lookup;
-import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.Values;
-import dev.dunlin.node.value.collection.SortedSetBuilder;
-import dev.dunlin.node.value.collection.SortedSetValue;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.value.Values;
+import dev.dunlin.store.value.collection.SortedSetBuilder;
+import dev.dunlin.store.value.collection.SortedSetValue;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up the sorted sets that commands name.

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.sortedset;
 
+import dev.dunlin.formats.number.DoubleParser;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.collection.SortedSetValue;
+import dev.dunlin.store.value.collection.SortedSetValue;
 import org.jspecify.annotations.Nullable;
 
 /// ZADD and ZINCRBY: `ZADD key [NX | XX] [GT | LT] [CH] [INCR] score member [score member ...]`.

@@ -10,8 +10,8 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.stream.StreamId;
-import dev.dunlin.node.value.stream.StreamValue;
+import dev.dunlin.store.value.stream.StreamId;
+import dev.dunlin.store.value.stream.StreamValue;
 import org.jspecify.annotations.Nullable;
 
 /// The options IDMP and IDMPAUTO of XADD, with which a producer can repeat the command without adding the entry twice.

@@ -2,10 +2,10 @@
 package dev.dunlin.node.command.stream;
 
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.stream.IdleOrder;
-import dev.dunlin.node.value.stream.StreamGroups;
-import dev.dunlin.node.value.stream.StreamId;
-import dev.dunlin.node.value.stream.StreamValue;
+import dev.dunlin.store.value.stream.IdleOrder;
+import dev.dunlin.store.value.stream.StreamGroups;
+import dev.dunlin.store.value.stream.StreamId;
+import dev.dunlin.store.value.stream.StreamValue;
 
 /// The pending entries of a group that XREADGROUP CLAIM may take: those that are released, or idle for long enough. Entries that were deleted from
 /// the stream are passed over, and stay pending.

@@ -17,9 +17,9 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.stream.StreamCursor;
-import dev.dunlin.node.value.stream.StreamId;
-import dev.dunlin.node.value.stream.StreamValue;
+import dev.dunlin.store.value.stream.StreamCursor;
+import dev.dunlin.store.value.stream.StreamId;
+import dev.dunlin.store.value.stream.StreamValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -6,9 +6,9 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.stream.StreamGroups;
-import dev.dunlin.node.value.stream.StreamId;
-import dev.dunlin.node.value.stream.StreamValue;
+import dev.dunlin.store.value.stream.StreamGroups;
+import dev.dunlin.store.value.stream.StreamId;
+import dev.dunlin.store.value.stream.StreamValue;
 import org.jspecify.annotations.Nullable;
 
 /// XDEL, XDELEX and XACKDEL.

@@ -7,9 +7,9 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.stream.StreamId;
-import dev.dunlin.node.value.stream.StreamIdempotency;
-import dev.dunlin.node.value.stream.StreamValue;
+import dev.dunlin.store.value.stream.StreamId;
+import dev.dunlin.store.value.stream.StreamIdempotency;
+import dev.dunlin.store.value.stream.StreamValue;
 
 /// XCFGSET and XIDMPRECORD, which set what a stream remembers for XADD IDMP. They are logged as they came.
 ///

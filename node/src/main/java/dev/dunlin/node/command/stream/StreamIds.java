@@ -2,11 +2,11 @@
 package dev.dunlin.node.command.stream;
 
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.stream.StreamId;
+import dev.dunlin.store.value.stream.StreamId;
 
 /// Parses the stream ids that commands name.
 ///

@@ -14,11 +14,11 @@ import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.docs.HelpText;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.stream.StreamCursor;
-import dev.dunlin.node.value.stream.StreamGroups;
-import dev.dunlin.node.value.stream.StreamId;
-import dev.dunlin.node.value.stream.StreamIdempotency;
-import dev.dunlin.node.value.stream.StreamValue;
+import dev.dunlin.store.value.stream.StreamCursor;
+import dev.dunlin.store.value.stream.StreamGroups;
+import dev.dunlin.store.value.stream.StreamId;
+import dev.dunlin.store.value.stream.StreamIdempotency;
+import dev.dunlin.store.value.stream.StreamValue;
 import java.util.List;
 
 /// XINFO: what a stream, its groups and their consumers look like.

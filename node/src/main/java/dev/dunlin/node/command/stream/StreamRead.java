@@ -9,7 +9,7 @@ import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.args.Reach;
 import dev.dunlin.node.command.support.KeyWait;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.stream.StreamId;
+import dev.dunlin.store.value.stream.StreamId;
 import java.util.List;
 
 /// The parsed arguments of XREAD or XREADGROUP: the streams to read, the id to read after in each, and the

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.stream;
 
+import dev.dunlin.base.HeapBudget;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.support.Lookup;
-import dev.dunlin.node.heap.HeapBudget;
-import dev.dunlin.node.keyspace.ValueKind;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.Values;
-import dev.dunlin.node.value.stream.StreamCursor;
-import dev.dunlin.node.value.stream.StreamGroups;
-import dev.dunlin.node.value.stream.StreamId;
-import dev.dunlin.node.value.stream.StreamIdText;
-import dev.dunlin.node.value.stream.StreamValue;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.value.Values;
+import dev.dunlin.store.value.stream.StreamCursor;
+import dev.dunlin.store.value.stream.StreamGroups;
+import dev.dunlin.store.value.stream.StreamId;
+import dev.dunlin.store.value.stream.StreamIdText;
+import dev.dunlin.store.value.stream.StreamValue;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up the streams that commands name, and writes their entries to replies.

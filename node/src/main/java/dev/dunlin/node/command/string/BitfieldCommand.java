@@ -2,14 +2,14 @@
 package dev.dunlin.node.command.string;
 
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.string.Bitmap;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.string.Bitmap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -5,12 +5,12 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.support.WorkLimit;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.string.BitOperation;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.string.BitOperation;
 import java.util.Arrays;
 import java.util.List;
 

@@ -5,9 +5,9 @@ import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.string.StringDigest;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.string.StringDigest;
 import org.jspecify.annotations.Nullable;
 
 /// A condition of SET and DELEX: compares a string with an argument, by value or by digest.

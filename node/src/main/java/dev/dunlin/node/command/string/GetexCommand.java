@@ -7,10 +7,10 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.support.ExpiryTime;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.offheap.Entry;
 
 /// GETEX: `GETEX key [EX s|PX ms|EXAT s|PXAT ms|PERSIST]`.
 final class GetexCommand {

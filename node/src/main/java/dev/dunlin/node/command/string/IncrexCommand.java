@@ -7,11 +7,11 @@ import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.string.LongDouble;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.string.LongDouble;
 
 /// `INCREX key [BYINT n | BYFLOAT x] [LBOUND x] [UBOUND x] [SATURATE] [EX s | PX ms | EXAT s | PXAT ms | PERSIST] [ENX]`
 ///

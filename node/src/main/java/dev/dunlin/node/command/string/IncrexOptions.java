@@ -4,9 +4,9 @@ package dev.dunlin.node.command.string;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.support.ExpiryTime;
-import dev.dunlin.node.keyspace.Database;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.string.LongDouble;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.value.string.LongDouble;
 import org.jspecify.annotations.Nullable;
 
 /// The options of INCREX. Each may be given once. The positions of arguments are 0 for options that are not given.

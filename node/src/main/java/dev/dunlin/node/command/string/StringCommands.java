@@ -9,19 +9,19 @@ import static dev.dunlin.node.command.args.Flag.READONLY;
 import static dev.dunlin.node.command.args.Flag.WRITE;
 
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.KeySpec;
 import dev.dunlin.node.command.support.ExpiryTime;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.string.LongDouble;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.string.LongDouble;
 import java.util.List;
 
 /// GET, SET and every other command whose value is a plain string.

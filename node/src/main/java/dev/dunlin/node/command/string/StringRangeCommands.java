@@ -6,11 +6,11 @@ import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
 
 /// APPEND, SETRANGE, GETRANGE: parts of a string, read and changed in place.
 ///

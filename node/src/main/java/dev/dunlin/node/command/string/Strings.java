@@ -5,16 +5,16 @@ import static dev.dunlin.node.command.CommandContext.MISSING;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.number.Decimal;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.resp.Decimal;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.string.LongDouble;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.string.LongDouble;
 
 /// Reads, stores and logs string values.
 final class Strings {

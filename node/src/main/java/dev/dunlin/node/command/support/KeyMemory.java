@@ -3,13 +3,13 @@ package dev.dunlin.node.command.support;
 
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.CommandContext;
-import dev.dunlin.node.keyspace.ArrayLayout;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.TimedHash;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Allocator;
-import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.NodeChain;
+import dev.dunlin.store.keyspace.ArrayLayout;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.TimedHash;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Allocator;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.offheap.NodeChain;
 
 /// Estimates the memory that keys take.
 ///

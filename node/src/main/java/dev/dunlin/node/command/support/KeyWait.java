@@ -7,7 +7,7 @@ import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.string.LongDouble;
+import dev.dunlin.store.value.string.LongDouble;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;

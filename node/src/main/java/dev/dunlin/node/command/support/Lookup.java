@@ -3,9 +3,9 @@ package dev.dunlin.node.command.support;
 
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.value.Values;
-import dev.dunlin.node.value.collection.OpenValue;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.value.Values;
+import dev.dunlin.store.value.collection.OpenValue;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread: the node's loop.
 ///
-/// @param kinds the kinds of value ([dev.dunlin.node.keyspace.ValueKind]) that belong to the type
+/// @param kinds the kinds of value ([dev.dunlin.store.keyspace.ValueKind]) that belong to the type
 /// @param flyweight gives access to such values
 public record Lookup<V extends OpenValue<V>>(IntPredicate kinds, Function<Values, V> flyweight) {
     /// {@return the value that a key holds, for reading, or null when there is no such key}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.command.vector;
 
-import dev.dunlin.node.resp.DoubleParser;
+import dev.dunlin.formats.number.DoubleParser;
 import org.jspecify.annotations.Nullable;
 
 /// Reads numbers in filter expressions and attributes.

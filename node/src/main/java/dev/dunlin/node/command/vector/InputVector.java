@@ -2,10 +2,10 @@
 package dev.dunlin.node.command.vector;
 
 import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.formats.number.DoubleParser;
 import dev.dunlin.formats.rdb.VectorSetFormat;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.RespError;
 
 /// A vector in the arguments of a command: `FP32 blob`, or `VALUES count value ...`.

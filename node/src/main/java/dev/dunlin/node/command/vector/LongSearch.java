@@ -5,12 +5,12 @@ import dev.dunlin.node.command.Client;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.link.ClientWait;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Entry;
 import dev.dunlin.node.resp.ReplyWriter;
-import dev.dunlin.node.value.vector.VectorSearch;
-import dev.dunlin.node.value.vector.VectorSetValue;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.vector.VectorSearch;
+import dev.dunlin.store.value.vector.VectorSetValue;
 import org.jspecify.annotations.Nullable;
 
 /// A VSIM that takes long: it continues in later turns of the loop, so that other clients are served meanwhile. Its own client is

@@ -3,16 +3,16 @@ package dev.dunlin.node.command.vector;
 
 import static dev.dunlin.node.command.args.CommandException.check;
 
+import dev.dunlin.formats.number.DoubleParser;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.config.Directives;
-import dev.dunlin.node.offheap.Allocator;
-import dev.dunlin.node.resp.DoubleParser;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.vector.VectorSearch;
-import dev.dunlin.node.value.vector.VectorSetValue;
+import dev.dunlin.store.offheap.Allocator;
+import dev.dunlin.store.value.vector.VectorSearch;
+import dev.dunlin.store.value.vector.VectorSetValue;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;

@@ -3,12 +3,12 @@ package dev.dunlin.node.command.vector;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.HeapBudget;
+import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.command.vector.FilterTerm.Numeric;
 import dev.dunlin.node.command.vector.FilterTerm.Operator;
-import dev.dunlin.node.heap.HeapBudget;
 import dev.dunlin.node.resp.RespError;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -13,12 +13,12 @@ import dev.dunlin.node.command.Command;
 import dev.dunlin.node.command.CommandContext;
 import dev.dunlin.node.command.args.Args;
 import dev.dunlin.node.command.args.CommandException;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Allocator;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.vector.VectorSetValue;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Allocator;
+import dev.dunlin.store.value.vector.VectorSetValue;
 import java.util.List;
 import java.util.Locale;
 

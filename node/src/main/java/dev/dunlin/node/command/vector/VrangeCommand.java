@@ -8,7 +8,7 @@ import dev.dunlin.node.command.args.CommandException;
 import dev.dunlin.node.command.args.HeapRoom;
 import dev.dunlin.node.resp.ReplyWriter;
 import dev.dunlin.node.resp.RespError;
-import dev.dunlin.node.value.vector.VectorSetValue;
+import dev.dunlin.store.value.vector.VectorSetValue;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 

@@ -2,7 +2,7 @@
 /// Commands about vector sets, with the syntax and replies of Redis 8.
 ///
 /// Start with [dev.dunlin.node.command.vector.VectorSetCommands], then
-/// [dev.dunlin.node.command.vector.SimilarityCommand] and [dev.dunlin.node.value.vector.VectorSetValue].
+/// [dev.dunlin.node.command.vector.SimilarityCommand] and [dev.dunlin.store.value.vector.VectorSetValue].
 @NullMarked
 package dev.dunlin.node.command.vector;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.snapshot;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.rdb.ArrayElements;
 import dev.dunlin.formats.rdb.RdbEncoder;
@@ -10,21 +10,21 @@ import dev.dunlin.formats.rdb.RdbType;
 import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.formats.rdb.SketchRecord;
 import dev.dunlin.formats.sketch.SketchType;
-import dev.dunlin.node.keyspace.AccessStamp;
-import dev.dunlin.node.keyspace.ArrayLayout;
-import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.TimedHash;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.keyspace.VectorLayout;
-import dev.dunlin.node.offheap.Allocator;
-import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.NodeChain;
 import dev.dunlin.node.replication.DataFormat;
-import dev.dunlin.node.value.array.ArrayNode;
-import dev.dunlin.node.value.collection.HashValue;
-import dev.dunlin.node.value.collection.ListValue;
-import dev.dunlin.node.value.encoding.Pack;
-import dev.dunlin.node.value.sketch.TDigest;
+import dev.dunlin.store.keyspace.AccessStamp;
+import dev.dunlin.store.keyspace.ArrayLayout;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.TimedHash;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.keyspace.VectorLayout;
+import dev.dunlin.store.offheap.Allocator;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.offheap.NodeChain;
+import dev.dunlin.store.value.array.ArrayNode;
+import dev.dunlin.store.value.collection.HashValue;
+import dev.dunlin.store.value.collection.ListValue;
+import dev.dunlin.store.value.encoding.Pack;
+import dev.dunlin.store.value.sketch.TDigest;
 import io.netty.buffer.ByteBuf;
 
 /// Writes entries of the keyspace as RDB records and DUMP values, directly from native memory.

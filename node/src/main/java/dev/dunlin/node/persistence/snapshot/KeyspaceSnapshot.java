@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.snapshot;
 
-import dev.dunlin.clusterbus.model.Invariant;
+import dev.dunlin.base.Invariant;
 import dev.dunlin.formats.replication.SnapshotSink;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.SnapshotHook;
-import dev.dunlin.node.offheap.Allocator;
-import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.HashIndex;
-import dev.dunlin.node.offheap.NodeChain;
 import dev.dunlin.node.replication.SnapshotSource;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.SnapshotHook;
+import dev.dunlin.store.offheap.Allocator;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.offheap.HashIndex;
+import dev.dunlin.store.offheap.NodeChain;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.snapshot;
 
-import dev.dunlin.node.offheap.Allocator;
-import dev.dunlin.node.offheap.NodeChain;
+import dev.dunlin.store.offheap.Allocator;
+import dev.dunlin.store.offheap.NodeChain;
 
 /// A large value that is a chain.
 ///

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.snapshot;
 
-import dev.dunlin.node.offheap.Allocator;
+import dev.dunlin.store.offheap.Allocator;
 
 /// A large value that is a table.
 ///

@@ -7,12 +7,12 @@ import dev.dunlin.formats.rdb.DumpPayload;
 import dev.dunlin.formats.rdb.FieldTtlTrailer;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.RdbType;
-import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Allocator;
-import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.NodeChain;
 import dev.dunlin.node.replication.DataFormat;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Allocator;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.offheap.NodeChain;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 

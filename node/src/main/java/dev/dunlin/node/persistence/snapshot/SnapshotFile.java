@@ -5,11 +5,11 @@ import dev.dunlin.formats.memory.Blob;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.RdbWriter;
 import dev.dunlin.node.config.Version;
-import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.MigratingSlots;
-import dev.dunlin.node.keyspace.OpenSlots;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.SnapshotCut;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.MigratingSlots;
+import dev.dunlin.store.keyspace.OpenSlots;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 

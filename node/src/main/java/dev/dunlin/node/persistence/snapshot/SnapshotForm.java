@@ -2,9 +2,9 @@
 package dev.dunlin.node.persistence.snapshot;
 
 import dev.dunlin.formats.rdb.RdbWriter;
-import dev.dunlin.node.keyspace.Keyspace;
 import dev.dunlin.node.replication.DataFormat;
 import dev.dunlin.node.replication.SnapshotCut;
+import dev.dunlin.store.keyspace.Keyspace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

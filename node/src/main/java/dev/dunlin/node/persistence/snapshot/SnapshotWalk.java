@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence.snapshot;
 
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.Keyspace;
 import java.util.ArrayDeque;
 import java.util.function.IntConsumer;
 

@@ -4,16 +4,16 @@ package dev.dunlin.node.persistence.snapshot;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.RdbType;
-import dev.dunlin.node.keyspace.IdempotentIds;
-import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.StreamLayout;
-import dev.dunlin.node.offheap.Allocator;
-import dev.dunlin.node.offheap.NodeChain;
-import dev.dunlin.node.value.stream.IdleOrder;
-import dev.dunlin.node.value.stream.StreamGroups;
-import dev.dunlin.node.value.stream.StreamId;
-import dev.dunlin.node.value.stream.StreamListpack;
-import dev.dunlin.node.value.stream.StreamNode;
+import dev.dunlin.store.keyspace.IdempotentIds;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.StreamLayout;
+import dev.dunlin.store.offheap.Allocator;
+import dev.dunlin.store.offheap.NodeChain;
+import dev.dunlin.store.value.stream.IdleOrder;
+import dev.dunlin.store.value.stream.StreamGroups;
+import dev.dunlin.store.value.stream.StreamId;
+import dev.dunlin.store.value.stream.StreamListpack;
+import dev.dunlin.store.value.stream.StreamNode;
 import io.netty.buffer.ByteBuf;
 
 /// Writes streams as an RDB file contains them: first the nodes, and then ids, counters and consumer groups.

@@ -4,13 +4,13 @@ package dev.dunlin.node.persistence.snapshot;
 import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.rdb.RdbRecord;
 import dev.dunlin.formats.rdb.StringRun;
-import dev.dunlin.node.keyspace.Database;
-import dev.dunlin.node.keyspace.KeySlot;
-import dev.dunlin.node.keyspace.KeysAhead;
-import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.keyspace.ValueKind;
-import dev.dunlin.node.offheap.Entry;
-import dev.dunlin.node.offheap.NativeCopy;
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.KeySlot;
+import dev.dunlin.store.keyspace.KeysAhead;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.ValueKind;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.offheap.NativeCopy;
 
 /// Adds runs of short strings to the keyspace, in groups. First the table's buckets for the whole
 /// group are prefetched into the CPU cache ([KeysAhead]), then the keys are added.

@@ -9,9 +9,9 @@ import dev.dunlin.formats.memory.Memory;
 import dev.dunlin.formats.rdb.ModuleData;
 import dev.dunlin.formats.rdb.RdbEncoder;
 import dev.dunlin.formats.rdb.VectorSetFormat;
-import dev.dunlin.node.keyspace.VectorLayout;
-import dev.dunlin.node.offheap.Allocator;
-import dev.dunlin.node.offheap.Entry;
+import dev.dunlin.store.keyspace.VectorLayout;
+import dev.dunlin.store.offheap.Allocator;
+import dev.dunlin.store.offheap.Entry;
 import io.netty.buffer.ByteBuf;
 
 /// Writes vector sets in the form that [VectorSetFormat] describes.

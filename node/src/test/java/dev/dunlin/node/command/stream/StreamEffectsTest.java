@@ -10,7 +10,7 @@ import dev.dunlin.node.command.LoggedEffectsTest;
 import dev.dunlin.node.command.ReferenceServer;
 import dev.dunlin.node.command.RespConnection;
 import dev.dunlin.node.command.StreamGenerator;
-import dev.dunlin.node.testkit.Seeds;
+import dev.dunlin.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

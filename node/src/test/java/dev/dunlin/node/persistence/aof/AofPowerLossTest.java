@@ -4,13 +4,13 @@ package dev.dunlin.node.persistence.aof;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.formats.aof.AofChecksum;
 import dev.dunlin.formats.aof.AofFormatException;
 import dev.dunlin.formats.aof.AofManifest.AofFile;
 import dev.dunlin.formats.aof.AofReader;
 import dev.dunlin.formats.aof.CommandBlock;
 import dev.dunlin.formats.aof.FileSum;
+import dev.dunlin.testkit.Repetition;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayInputStream;

@@ -4,9 +4,9 @@ package dev.dunlin.node.persistence.aof;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Await;
 import dev.dunlin.formats.aof.AofChecksum;
 import dev.dunlin.formats.replication.RespText;
+import dev.dunlin.testkit.Await;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.file.Path;

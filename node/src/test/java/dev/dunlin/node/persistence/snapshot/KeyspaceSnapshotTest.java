@@ -4,9 +4,9 @@ package dev.dunlin.node.persistence.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.node.persistence.rdb.RealRedis;
-import dev.dunlin.node.testkit.Seeds;
+import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.Seeds;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

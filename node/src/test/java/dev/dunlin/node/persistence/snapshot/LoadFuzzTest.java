@@ -3,7 +3,6 @@ package dev.dunlin.node.persistence.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dunlin.clusterbus.testkit.Repetition;
 import dev.dunlin.formats.rdb.LoadBatch;
 import dev.dunlin.formats.rdb.LoadBatches;
 import dev.dunlin.formats.rdb.RdbFiles;
@@ -11,12 +10,13 @@ import dev.dunlin.formats.rdb.RdbFormatException;
 import dev.dunlin.formats.rdb.RdbLimits;
 import dev.dunlin.formats.rdb.RdbReader;
 import dev.dunlin.formats.rdb.RdbSource;
-import dev.dunlin.node.keyspace.Keyspace;
-import dev.dunlin.node.offheap.DebugAllocator;
-import dev.dunlin.node.offheap.SlabAllocator;
 import dev.dunlin.node.replication.DataFormat;
-import dev.dunlin.node.testkit.Seeds;
-import dev.dunlin.node.value.Values;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.offheap.DebugAllocator;
+import dev.dunlin.store.offheap.SlabAllocator;
+import dev.dunlin.store.value.Values;
+import dev.dunlin.testkit.Repetition;
+import dev.dunlin.testkit.Seeds;
 import java.io.ByteArrayInputStream;
 import java.util.Arrays;
 import java.util.List;

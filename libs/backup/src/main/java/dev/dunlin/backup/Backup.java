@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dunlin.backup.configuration.ServerConfiguration;
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.BlockInput;
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.server.ClusterSnapshot;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.server.Shard;
+import dev.dunlin.backup.server.Snapshot;
+import dev.dunlin.backup.store.Digests;
+import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.config.StoredConfiguration;
+import java.io.IOException;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/// Makes a backup.
+///
+/// Thread: the caller's, which waits for one thread per shard.
+public final class Backup {
+    /// A backup that was just made.
+    public record Made(StoredBackup stored, long keys) {}
+
+    private final Store store;
+    private final String folder;
+    private final Map<String, String> sums = new ConcurrentSkipListMap<>();
+
+    private Backup(Store store, String folder) {
+        this.store = store;
+        this.folder = folder;
+    }
+
+    /// Adds a backup to the store. One that fails is deleted.
+    public static Made take(Servers servers, Store store, Progress progress) throws IOException {
+        // This also finds a wrong bucket or key before the nodes start their snapshots.
+        if (StoredBackup.at(store, "").exists()) {
+            throw new BackupException(
+                    BackupException.Kind.USAGE,
+                    store.address("") + " is a backup itself",
+                    "name its parent directory");
+        }
+        // A connection that fails from the start is not worth a second attempt.
+        Optional<StoredConfiguration> configuration =
+                servers.withRetries(
+                        progress,
+                        () -> ServerConfiguration.forBackup(servers, servers.shards(), progress));
+        try {
+            return attempt(servers, ClusterSnapshot.Content.DATA, configuration, store, progress);
+        } catch (BackupException e) {
+            if (e.kind() != BackupException.Kind.LOST) {
+                throw e;
+            }
+            progress.note(
+                    "warning: "
+                            + e.getMessage()
+                            + "; retrying once, with snapshots that the nodes first save to disk");
+            return attempt(
+                    servers, ClusterSnapshot.Content.SAVED_DATA, configuration, store, progress);
+        }
+    }
+
+    private static Made attempt(
+            Servers servers,
+            ClusterSnapshot.Content content,
+            Optional<StoredConfiguration> configuration,
+            Store store,
+            Progress progress)
+            throws IOException {
+        try (ClusterSnapshot clusterSnapshot = ClusterSnapshot.take(servers, content, progress)) {
+            var backup = new Backup(store, Catalog.folderAt(Instant.now()));
+            try {
+                return backup.write(clusterSnapshot, configuration, progress);
+            } catch (IOException e) {
+                backup.discard(progress);
+                throw e;
+            }
+        }
+    }
+
+    private Made write(
+            ClusterSnapshot clusterSnapshot,
+            Optional<StoredConfiguration> configuration,
+            Progress progress)
+            throws IOException {
+        var phase = progress.begin("backing up", clusterSnapshot.keys());
+        Map<Snapshot, Manifest.ShardFile> files = new LinkedHashMap<>();
+        for (Snapshot snapshot : clusterSnapshot.snapshots()) {
+            Shard shard = snapshot.shard();
+            files.put(
+                    snapshot,
+                    new Manifest.ShardFile(
+                            "shard-" + files.size() + ".rdb",
+                            shard.slots().toString(),
+                            shard.address().toString(),
+                            snapshot.offset()));
+        }
+        put(
+                StoredBackup.MANIFEST,
+                new Manifest(Manifest.FORMAT, clusterSnapshot.keys(), List.copyOf(files.values()))
+                        .toBytes());
+        if (configuration.isPresent()) {
+            put(StoredBackup.CONFIGURATION, configuration.get().text().getBytes(ISO_8859_1));
+        }
+        List<Long> keys =
+                Parallel.map(
+                        List.copyOf(files.entrySet()),
+                        files.size(),
+                        each ->
+                                file(
+                                        each.getValue().file(),
+                                        out -> each.getKey().copy(out, phase)));
+        var lines = new StringBuilder();
+        sums.forEach((name, sum) -> lines.append(sum).append("  ").append(name).append('\n'));
+        put(StoredBackup.SUMS, lines.toString().getBytes(UTF_8));
+        return new Made(
+                StoredBackup.at(store, folder), keys.stream().mapToLong(Long::longValue).sum());
+    }
+
+    private void put(String name, byte[] content) throws IOException {
+        file(
+                name,
+                out -> {
+                    out.accept(content, 0, content.length);
+                    return name;
+                });
+    }
+
+    private <T> T file(String name, Parallel.Task<BlockInput.Tap, T> writer) throws IOException {
+        MessageDigest sum = Digests.sha256();
+        try (Store.Upload upload =
+                name.equals(StoredBackup.CONFIGURATION)
+                        ? store.writePrivate(folder + name)
+                        : store.write(folder + name)) {
+            T result =
+                    writer.run((bytes, index, count) -> {
+                        sum.update(bytes, index, count);
+                        upload.write(bytes, index, count);
+                    });
+            upload.commit();
+            sums.put(name, HexFormat.of().formatHex(sum.digest()));
+            return result;
+        }
+    }
+
+    private void discard(Progress progress) {
+        if (sums.isEmpty()) {
+            return;
+        }
+        try {
+            StoredBackup.at(store, folder).delete();
+        } catch (IOException e) {
+            progress.note(
+                    "warning: the unfinished backup "
+                            + store.address(folder)
+                            + " is left behind: "
+                            + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,300 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dunlin.backup.load.Input;
+import dev.dunlin.backup.load.Replay;
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.BlockInput;
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.store.Digests;
+import dev.dunlin.backup.store.Store;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.formats.rdb.RdbFormatException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.AccessDeniedException;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/// One backup in a store.
+///
+/// ```
+/// manifest.json   which file has which slots; written first
+/// configuration   settings and users; older backups lack it
+/// shard-0.rdb     a plain RDB file for each shard
+/// SHA256SUMS      as sha256sum writes it; written last and deleted first, so it marks a complete backup
+/// ```
+public final class StoredBackup {
+    static final String MANIFEST = "manifest.json";
+    static final String CONFIGURATION = "configuration";
+    static final String SUMS = "SHA256SUMS";
+    private static final Predicate<String> SHARD_FILE =
+            Pattern.compile("shard-\\d+\\.rdb").asMatchPredicate();
+    private static final Pattern SUM_LINE = Pattern.compile("([0-9a-f]{64}) [ *](\\S+)");
+    private static final int TEXT_BYTES_MAX = 8 << 20;
+    private static final int FILES_AT_ONCE = 8;
+
+    /// What the names of the files and the manifest say. Only [#verify] reads the data.
+    public enum State {
+        COMPLETE,
+        INCOMPLETE,
+        DAMAGED
+    }
+
+    private final Store store;
+    private final String folder;
+    private final Map<String, Long> files;
+
+    private StoredBackup(Store store, String folder, Map<String, Long> files) {
+        this.store = store;
+        this.folder = folder;
+        this.files = files;
+    }
+
+    static StoredBackup at(Store store, String folder) throws IOException {
+        return new StoredBackup(store, folder, store.list(folder));
+    }
+
+    boolean exists() {
+        return files.containsKey(MANIFEST) || shards() > 0;
+    }
+
+    public String address() {
+        return store.address(folder);
+    }
+
+    public String name() {
+        return address().substring(address().lastIndexOf('/') + 1);
+    }
+
+    /// {@return whether it was written to its end} Only [#verify] tells whether it is still intact.
+    public boolean isComplete() {
+        return files.containsKey(SUMS);
+    }
+
+    /// Reads the manifest, to find files that are missing.
+    public State state() throws IOException {
+        if (!isComplete()) {
+            return State.INCOMPLETE;
+        }
+        try {
+            shardInputs();
+            if (hasConfiguration()) {
+                requireFile(CONFIGURATION);
+            }
+            return State.COMPLETE;
+        } catch (BackupException e) {
+            return switch (e.kind()) {
+                case DAMAGED -> State.DAMAGED;
+                // An archived manifest cannot be read, which says nothing against the backup.
+                case PRECONDITION -> State.COMPLETE;
+                default -> throw e;
+            };
+        }
+    }
+
+    /// {@return whether it is complete and has keys. A scheduled backup that runs after a disaster
+    /// has none}
+    boolean hasData() throws IOException {
+        if (!isComplete() || !files.containsKey(MANIFEST)) {
+            return false;
+        }
+        byte[] manifest = text(MANIFEST);
+        try {
+            return Manifest.parse(manifest).keys() > 0;
+        } catch (IOException _) {
+            // A restore of this backup reports the error.
+            return false;
+        }
+    }
+
+    public long shards() {
+        return files.keySet().stream().filter(SHARD_FILE).count();
+    }
+
+    public long bytes() {
+        return files.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /// Keeps files that are not part of the backup.
+    void delete() throws IOException {
+        store.delete(folder, SUMS::equals);
+        store.delete(folder, SHARD_FILE.or(MANIFEST::equals).or(CONFIGURATION::equals));
+    }
+
+    /// {@return the shards, each of which compares its checksum whenever it is read}
+    public List<Input> inputs() throws IOException {
+        return List.copyOf(shardInputs());
+    }
+
+    /// Reads all files, and throws unless their checksums are right.
+    public void verify(Progress progress) throws IOException {
+        var phase = progress.begin("checking", bytes());
+        Parallel.map(shardInputs(), FILES_AT_ONCE, shard -> shard.checked(phase, _ -> 0L));
+        try {
+            var _ = configuration();
+        } catch (AccessDeniedException e) {
+            progress.note(
+                    "warning: "
+                            + e.getFile()
+                            + " is not verified, because only its owner may read it");
+        }
+    }
+
+    /// {@return whether it was made with settings and users}
+    public boolean hasConfiguration() throws IOException {
+        return sums().containsKey(CONFIGURATION);
+    }
+
+    /// {@return the settings and users, with their password hashes; empty if it was made without}
+    public Optional<byte[]> configuration() throws IOException {
+        Map<String, String> sums = sums();
+        if (!sums.containsKey(CONFIGURATION) && !files.containsKey(CONFIGURATION)) {
+            return Optional.empty();
+        }
+        byte[] content = text(CONFIGURATION);
+        requireSum(CONFIGURATION, Digests.sha256().digest(content), sums);
+        return Optional.of(content);
+    }
+
+    private Map<String, String> sums() throws IOException {
+        Map<String, String> sums = new HashMap<>();
+        SUM_LINE.matcher(new String(text(SUMS), UTF_8))
+                .results()
+                .forEach(line -> sums.put(line.group(2), line.group(1)));
+        return sums;
+    }
+
+    private List<ShardInput> shardInputs() throws IOException {
+        Map<String, String> sums = sums();
+        byte[] manifest = text(MANIFEST);
+        requireSum(MANIFEST, Digests.sha256().digest(manifest), sums);
+        List<ShardInput> inputs = new ArrayList<>();
+        try {
+            for (var shard : Manifest.parse(manifest).shards()) {
+                inputs.add(new ShardInput(shard.file(), SlotSet.parse(shard.slots()), sums));
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            throw damaged(MANIFEST, "cannot be read: " + e.getMessage());
+        }
+        for (ShardInput input : inputs) {
+            requireFile(input.file);
+        }
+        return inputs;
+    }
+
+    private byte[] text(String file) throws IOException {
+        requireFile(file);
+        try (InputStream in = store.read(folder + file)) {
+            return in.readNBytes(TEXT_BYTES_MAX);
+        }
+    }
+
+    private void requireFile(String file) throws BackupException {
+        if (!files.containsKey(file)) {
+            throw damaged(file, "is missing");
+        }
+    }
+
+    private void requireSum(String file, byte[] found, Map<String, String> sums)
+            throws BackupException {
+        if (!HexFormat.of().formatHex(found).equals(sums.get(file))) {
+            throw damaged(file, "does not have the checksum that " + SUMS + " names");
+        }
+    }
+
+    private BackupException damaged(String file, String why) {
+        return new BackupException(
+                BackupException.Kind.DAMAGED,
+                "the backup "
+                        + address()
+                        + (isComplete() ? " is damaged: " : " is incomplete: ")
+                        + file
+                        + " "
+                        + why,
+                "name another one as PLACE/NAME; clusterctl backup PLACE --list shows all");
+    }
+
+    private final class ShardInput implements Input {
+        private final String file;
+        private final SlotSet slots;
+        private final Map<String, String> sums;
+
+        ShardInput(String file, SlotSet slots, Map<String, String> sums) {
+            this.file = file;
+            this.slots = slots;
+            this.sums = sums;
+        }
+
+        @Override
+        public String name() {
+            return store.address(folder + file);
+        }
+
+        @Override
+        public long bytes() {
+            return files.getOrDefault(file, 0L);
+        }
+
+        @Override
+        public SlotSet slots() {
+            return slots;
+        }
+
+        @Override
+        public void read(Replay replay, Progress.Phase phase) throws IOException {
+            checked(phase, in -> replay.snapshot(in, bytes(), false));
+        }
+
+        long checked(Progress.Phase phase, Parallel.Task<InputStream, Long> reader)
+                throws IOException {
+            MessageDigest sum = Digests.sha256();
+            try (InputStream in =
+                    BlockInput.tapped(
+                            store.read(folder + file),
+                            (bytes, index, count) -> {
+                                sum.update(bytes, index, count);
+                                phase.addBytes(count);
+                            })) {
+                try {
+                    reader.run(in);
+                } catch (RdbFormatException e) {
+                    String nextStep = e.nextStep();
+                    if (nextStep == null) {
+                        throw damaged(file, "cannot be read " + e.getMessage());
+                    }
+                    // Damage can look like a newer format.
+                    finish(in, sum);
+                    throw new BackupException(
+                            BackupException.Kind.PRECONDITION,
+                            "cannot restore " + name() + ": " + e.reason(),
+                            nextStep);
+                } catch (BackupException e) {
+                    // Damage can look like a database or a type that the target lacks.
+                    if (e.kind() == BackupException.Kind.PRECONDITION) {
+                        finish(in, sum);
+                    }
+                    throw e;
+                }
+                finish(in, sum);
+                return bytes();
+            }
+        }
+
+        private void finish(InputStream in, MessageDigest sum) throws IOException {
+            in.transferTo(OutputStream.nullOutputStream());
+            requireSum(file, sum.digest(), sums);
+        }
+    }
+}

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.formats.rdb.ValueCommands;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+
+/// Decides what becomes of each command of an append-only file or a replication stream.
+///
+/// Thread: that of its input.
+final class LogReplay {
+    private static final Set<String> SENT_BY_EXPIRY = Set.of("DEL", "UNLINK", "HDEL");
+
+    private final Pass pass;
+    private final Input input;
+    private final Output out;
+    private int database;
+
+    LogReplay(Pass pass, Input input, Output out) {
+        this.pass = pass;
+        this.input = input;
+        this.out = out;
+        this.database = pass.database(0);
+    }
+
+    void select(int ofSource) {
+        database = pass.database(ofSource);
+    }
+
+    void accept(List<byte[]> command) throws IOException {
+        String name = CommandText.name(command);
+        try {
+            switch (name) {
+                // An earlier release logged STOREDCONFIG, after the libraries that it had changed.
+                case "PING", "REPLCONF", "PUBLISH", "SPUBLISH", "STOREDCONFIG" -> {}
+                case "SELECT" -> select(Integer.parseUnsignedInt(CommandText.word(command, 1)));
+                default -> {
+                    pass.tally().commands().increment();
+                    if (!SENT_BY_EXPIRY.contains(name)) {
+                        pass.tally().ofClients().increment();
+                    }
+                    write(name, command);
+                }
+            }
+        } catch (NumberFormatException _) {
+            throw refused(command, "lacks a number");
+        }
+    }
+
+    private void write(String name, List<byte[]> command) throws IOException {
+        if (pass.options().database() != null && crossesDatabases(name, command)) {
+            throw refused(command, "involves another database than that of --database");
+        }
+        switch (name) {
+            case "SCRIPT" -> {
+                if (CommandText.word(command, 1).equals("LOAD")) {
+                    out.sendToAll(0, command);
+                }
+            }
+            case "FUNCTION" -> out.sendToAll(0, repeatable(command));
+            case "FLUSHALL", "SWAPDB" -> wholeDatabase(0, command);
+            case "RESTORE-ASKING" ->
+                    write(
+                            "RESTORE",
+                            ValueCommands.words("RESTORE", command.subList(1, command.size())));
+            default -> {
+                if (database == Pass.LEFT_OUT
+                        || (pass.options().skipModules()
+                                && name.contains(".")
+                                && !pass.target().hasCommand(name))) {
+                    pass.tally().skipped().increment();
+                } else {
+                    inDatabase(name, command);
+                }
+            }
+        }
+    }
+
+    private void inDatabase(String name, List<byte[]> command) throws IOException {
+        switch (name) {
+            case "FLUSHDB" -> wholeDatabase(database, command);
+            case "DEL", "UNLINK" -> {
+                for (byte[] key : command.subList(1, command.size())) {
+                    send(key, List.of(command.getFirst(), key));
+                }
+            }
+            case "XADD" -> {
+                if (command.size() < 2) {
+                    throw refused(command, "names no key");
+                }
+                for (List<byte[]> part : IdempotentAdds.forClient(command)) {
+                    send(part.get(1), part);
+                }
+            }
+            case "MSET", "MSETNX" -> {
+                for (int i = 1; i + 1 < command.size(); i += 2) {
+                    send(command.get(i), ValueCommands.words("SET", command.subList(i, i + 2)));
+                }
+            }
+            default -> {
+                List<byte[]> keys = pass.target().keys(name, command);
+                if (keys.isEmpty()) {
+                    throw refused(command, "names no key");
+                }
+                if (keys.size() > 1
+                        && pass.target().isCluster()
+                        && keys.stream().mapToInt(Slot::ofKey).distinct().count() > 1) {
+                    throw refused(command, "has keys in different slots, which no cluster allows");
+                }
+                send(keys.getFirst(), command);
+            }
+        }
+    }
+
+    private void send(byte[] key, List<byte[]> command) throws IOException {
+        int slot = Slot.ofKey(key);
+        if (input.slots().contains(slot)) {
+            out.send(database, slot, pass.timed(command));
+        }
+    }
+
+    private void wholeDatabase(int selected, List<byte[]> command) throws IOException {
+        if (!pass.alone()) {
+            throw refused(command, "would also affect keys that did not come from this source");
+        }
+        out.sendToAll(selected, command);
+    }
+
+    private static boolean crossesDatabases(String name, List<byte[]> command) {
+        return name.equals("SWAPDB")
+                || name.equals("MOVE")
+                || (name.equals("COPY") && command.size() > 4);
+    }
+
+    /// Each shard of a source loads the same libraries, so the target gets them several times.
+    private static List<byte[]> repeatable(List<byte[]> function) {
+        return switch (CommandText.word(function, 1)) {
+            case "LOAD" -> ValueCommands.words("FUNCTION", "LOAD", "REPLACE", function.getLast());
+            case "RESTORE" ->
+                    function.size() < 3 || CommandText.word(function, 3).equals("FLUSH")
+                            ? function
+                            : ValueCommands.words(function.subList(0, 3), "REPLACE");
+            default -> function;
+        };
+    }
+
+    private BackupException refused(List<byte[]> command, String why) {
+        return new BackupException(
+                BackupException.Kind.PRECONDITION,
+                CommandText.shown(command) + " of " + input.name() + " " + why,
+                "import a snapshot instead: an RDB file, the append-only file right after BGREWRITEAOF, or --from without --follow");
+    }
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.Shard;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.NodeMemory;
+import java.io.IOException;
+import java.util.List;
+
+/// Compares the data of a trial run with the memory limits of the target's primaries and replicas.
+///
+/// Thread: the caller's.
+final class MemoryCheck {
+    private final Target target;
+    private final LoadOptions options;
+    private final Progress progress;
+
+    MemoryCheck(Target target, LoadOptions options, Progress progress) {
+        this.target = target;
+        this.options = options;
+        this.progress = progress;
+    }
+
+    /// Throws if a shard cannot hold its part, and warns if that is in doubt.
+    void run(List<DryRunOutput> dryRuns) throws IOException {
+        for (int i = 0; i < target.shards().size(); i++) {
+            long snapshotBytes = 0;
+            long logBytes = 0;
+            for (DryRunOutput dryRun : dryRuns) {
+                snapshotBytes += dryRun.footprint(i).snapshotBytes();
+                logBytes += dryRun.footprint(i).logBytes();
+            }
+            if (snapshotBytes + logBytes > 0) {
+                check(target.shards().get(i), snapshotBytes, logBytes);
+            }
+        }
+    }
+
+    private void check(Shard shard, long snapshotBytes, long logBytes) throws IOException {
+        NodeMemory memory = NodeMemory.of(target.servers().info(shard).fields());
+        boolean merge = options.existing() == LoadOptions.Existing.MERGE;
+        long flushed = merge ? 0 : memory.dataBytes();
+        // A merge may replace keys. Count on that only where being wrong evicts nothing.
+        long replaced = merge && !memory.evicts() ? Math.min(memory.dataBytes(), snapshotBytes) : 0;
+        long likely =
+                snapshotBytes == 0 ? 0 : memory.usedBytesWith(snapshotBytes) - flushed - replaced;
+        long most = memory.usedBytesWith(snapshotBytes + logBytes) - flushed;
+        compare(shard.address().toString(), likely, most, memory.limitBytes());
+        for (HostPort replica :
+                target.isCluster() ? target.servers().replicas(shard) : List.<HostPort>of()) {
+            long limit = limitOf(replica);
+            if (limit < memory.limitBytes()) {
+                compare("the replica " + replica, likely, most, limit);
+            }
+        }
+    }
+
+    private long limitOf(HostPort replica) {
+        try {
+            return NodeMemory.of(target.servers().ask(replica, Link::info).fields()).limitBytes();
+        } catch (IOException e) {
+            progress.note(
+                    "warning: the memory limit of the replica "
+                            + replica
+                            + " is not known: "
+                            + e.getMessage());
+            return NodeMemory.UNLIMITED;
+        }
+    }
+
+    private void compare(String node, long likely, long most, long limit) throws BackupException {
+        if (!NodeMemory.fits(likely, limit) && !options.skipMemoryCheck()) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "not enough memory: " + NodeMemory.comparison(node, likely, limit),
+                    "raise maxmemory, or add shards; if the estimate is too high, --skip-memory-check tries anyway");
+        }
+        if (NodeMemory.isTight(most, limit)) {
+            progress.note(
+                    "warning: the data may not fit: if no write replaces another, "
+                            + NodeMemory.comparison(node, most, limit));
+        }
+    }
+}

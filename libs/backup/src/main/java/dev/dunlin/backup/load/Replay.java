@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.rdb.LongString;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbRecord;
+import dev.dunlin.formats.rdb.RdbSource;
+import dev.dunlin.formats.rdb.RdbType;
+import dev.dunlin.formats.rdb.RdbValue;
+import dev.dunlin.formats.rdb.StreamPart;
+import dev.dunlin.formats.rdb.ValueCommands;
+import dev.dunlin.formats.rdb.VectorElements;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// Turns one input into commands for the target: first its snapshot, then its log of writes
+/// ([LogReplay]).
+///
+/// Values are rebuilt with ordinary commands of limited size, so neither their size nor the version
+/// of the file matters to the target.
+///
+/// Thread: that of its input.
+public final class Replay {
+    /// Up to this size a stream is sent with RESTORE, which also keeps pending deliveries of
+    /// entries that were deleted.
+    private static final int WHOLE_STREAM_BYTES_MAX = 8 << 20;
+
+    private static final int PAYLOAD_BYTES_MAX = RdbLimits.DEFAULT.stringBytesMax();
+
+    private static final Set<String> SINCE_REDIS_8_8 =
+            Set.of("ARMSET", "XCFGSET", "XIDMPRECORD", "XNACK");
+
+    private final Pass pass;
+    private final Input input;
+    private final Output out;
+    private final LogReplay log;
+    private final ValueCommands commands = new ValueCommands(this::send);
+
+    // Of the key that is being written.
+    private int database;
+    private int slot;
+
+    Replay(Pass pass, Input input, Output out) {
+        this.pass = pass;
+        this.input = input;
+        this.out = out;
+        this.log = new LogReplay(pass, input, out);
+    }
+
+    LogReplay log() {
+        return log;
+    }
+
+    /// Reads an RDB file from a stream of so many bytes.
+    ///
+    /// @param verify whether to verify the file's own checksum
+    /// @return the length of the file; more may have been taken from the stream
+    public long snapshot(InputStream file, long bytes, boolean verify) throws IOException {
+        var reader =
+                new RdbReader(
+                        RdbSource.of(file, bytes),
+                        new RdbLimits(RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, verify));
+        reader.keepPayloads(PAYLOAD_BYTES_MAX);
+        while (true) {
+            switch (reader.next()) {
+                case RdbRecord.Entry entry -> entry(entry, reader);
+                case RdbRecord.Function(byte[] source) ->
+                        out.sendToAll(
+                                0, ValueCommands.words("FUNCTION", "LOAD", "REPLACE", source));
+                case RdbRecord.Aux(String name, String value)
+                        when name.equals("repl-stream-db") && value.matches("\\d{1,9}") ->
+                        log.select(Integer.parseInt(value));
+                // Before 7.0, the log may call these scripts with EVALSHA.
+                case RdbRecord.Aux(String name, String script) when name.equals("lua") ->
+                        out.sendToAll(0, ValueCommands.words("SCRIPT", "LOAD", script));
+                case RdbRecord.End _ -> {
+                    return reader.offset();
+                }
+                case RdbRecord.Aux _,
+                        RdbRecord.SelectDb _,
+                        RdbRecord.ResizeDb _,
+                        RdbRecord.ModuleAux _ -> {}
+            }
+        }
+    }
+
+    private void entry(RdbRecord.Entry entry, RdbReader reader) throws IOException {
+        byte[] key = entry.key();
+        slot = Slot.ofKey(key);
+        database = pass.database(entry.db());
+        boolean expires = entry.expireAtMs() != RdbRecord.Entry.NEVER;
+        if (!input.slots().contains(slot)) {
+            return;
+        }
+        if (database == Pass.LEFT_OUT
+                || (entry.value() instanceof RdbValue.Opaque && pass.options().skipModules())) {
+            pass.tally().skipped().increment();
+            return;
+        }
+        if (expires && pass.held() == null && entry.expireAtMs() < System.currentTimeMillis()) {
+            pass.tally().expired().increment();
+            return;
+        }
+        if (pass.options().existing() == LoadOptions.Existing.MERGE
+                && !(entry.value() instanceof RdbValue.StringBytes)) {
+            commands.command("UNLINK", key);
+        }
+        value(key, entry.value(), reader);
+        if (expires) {
+            commands.command("PEXPIREAT", key, entry.expireAtMs());
+        }
+        pass.tally().keys().increment();
+    }
+
+    private void value(byte[] key, RdbValue value, RdbReader reader) throws IOException {
+        switch (value) {
+            case RdbValue.StringBytes(byte[] bytes) -> commands.command("SET", key, bytes);
+            case LongString string -> {
+                // The last byte comes first, so that the target allocates once.
+                commands.command("SETRANGE", key, string.bytes() - 1, new byte[1]);
+                while (string.hasNext()) {
+                    commands.command("SETRANGE", key, string.position(), string.next());
+                }
+            }
+            case RdbValue.Sketch _, VectorElements _ -> restore(key, reader);
+            case RdbValue.Collection collection -> commands.collection(key, collection);
+            case RdbValue.StreamParts parts -> stream(key, parts, reader);
+            case RdbValue.Opaque(String module) ->
+                    throw new BackupException(
+                            BackupException.Kind.PRECONDITION,
+                            "the key "
+                                    + CommandText.shown(key)
+                                    + " of "
+                                    + input.name()
+                                    + " belongs to a module that Dunlin does not have ("
+                                    + module
+                                    + ")",
+                            "--skip-modules leaves such keys out");
+        }
+    }
+
+    private void stream(byte[] key, RdbValue.StreamParts parts, RdbReader reader)
+            throws IOException {
+        List<StreamPart> taken = new ArrayList<>();
+        long bytes = 0;
+        // These commands came with the releases of Redis that can read the newer forms.
+        boolean readable =
+                parts.type().code() < RdbType.STREAM_3.code()
+                        || pass.target()
+                                .hasCommand(parts.type() == RdbType.STREAM_3 ? "WAITAOF" : "XNACK");
+        while (readable && bytes <= WHOLE_STREAM_BYTES_MAX) {
+            StreamPart part = parts.next();
+            if (part == null) {
+                restore(key, reader);
+                return;
+            }
+            // The reader frees a long node when it moves on.
+            taken.add(
+                    part instanceof StreamPart.Node(long ms, long seq, Blob listpack)
+                            ? new StreamPart.Node(ms, seq, Blob.of(listpack.array()))
+                            : part);
+            bytes += part.bytes();
+        }
+        reader.dropPayload();
+        if (commands.stream(key, taken, parts)) {
+            pass.tally().inexactStreams().increment();
+        }
+    }
+
+    private void restore(byte[] key, RdbReader reader) throws IOException {
+        byte[] payload = reader.payload();
+        if (payload == null) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the key "
+                            + CommandText.shown(key)
+                            + " of "
+                            + input.name()
+                            + " must be sent in one piece, and is longer than 512 MB",
+                    "start a node with that file as its dump.rdb");
+        }
+        commands.command("RESTORE", key, 0, payload);
+    }
+
+    private void send(List<Blob> command) throws IOException {
+        String name = new String(command.getFirst().array(), US_ASCII);
+        if (SINCE_REDIS_8_8.contains(name) && !pass.target().hasCommand(name)) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the key "
+                            + CommandText.shown(command.get(1).array())
+                            + " of "
+                            + input.name()
+                            + " needs "
+                            + name
+                            + ", which the target does not have",
+                    "upgrade the target, or delete the key on the source");
+        }
+        out.rebuild(database, slot, pass.timed(ValueCommands.arrays(command)));
+    }
+}

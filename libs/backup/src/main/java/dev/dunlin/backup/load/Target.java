@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.load;
+
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.server.Link;
+import dev.dunlin.backup.server.ServerInfo;
+import dev.dunlin.backup.server.Servers;
+import dev.dunlin.backup.server.Shard;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.formats.rdb.ValueCommands;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
+
+/// The cluster that is written to: who owns a slot, and which commands and databases it has.
+///
+/// Thread: any.
+final class Target {
+    /// Where a command has its keys, as COMMAND INFO says.
+    ///
+    /// @param movable whether that depends on its arguments
+    private record KeyPlaces(int first, int last, int step, boolean movable) {}
+
+    private final Servers servers;
+    private final List<Shard> shards;
+    private final boolean cluster;
+    private final int[] owners = new int[Slot.COUNT];
+    private final Map<String, Optional<KeyPlaces>> commands = new ConcurrentHashMap<>();
+    private final Set<Integer> databases = ConcurrentHashMap.newKeySet();
+
+    Target(Servers servers) throws IOException {
+        this.servers = servers;
+        this.shards = servers.shards();
+        this.cluster = servers.info(shards.getFirst()).number("cluster_enabled") != 0;
+        for (int i = 0; i < shards.size(); i++) {
+            int owner = i;
+            shards.get(i).slots().forEach(slot -> owners[slot] = owner);
+        }
+        databases.add(0);
+    }
+
+    Servers servers() {
+        return servers;
+    }
+
+    List<Shard> shards() {
+        return shards;
+    }
+
+    boolean isCluster() {
+        return cluster;
+    }
+
+    /// {@return the index of the shard that owns a slot}
+    int owner(int slot) {
+        return owners[slot];
+    }
+
+    /// {@return the sum of a number over all shards}
+    long sum(ToLongFunction<ServerInfo> number) throws IOException {
+        long sum = 0;
+        for (Shard shard : shards) {
+            sum += number.applyAsLong(servers.info(shard));
+        }
+        return sum;
+    }
+
+    void flush() throws IOException {
+        for (Shard shard : shards) {
+            servers.ask(shard.address(), link -> link.call("FLUSHALL", "SYNC"));
+            servers.ask(shard.address(), link -> link.call("FUNCTION", "FLUSH"));
+        }
+    }
+
+    void requireDatabase(int database) throws IOException {
+        if (databases.contains(database)) {
+            return;
+        }
+        for (Shard shard : shards) {
+            if (servers.ask(shard.address(), link -> link.attempt("SELECT", database))
+                    instanceof Link.Refusal(String why)) {
+                throw new BackupException(
+                        BackupException.Kind.PRECONDITION,
+                        "the data uses database "
+                                + database
+                                + ", which "
+                                + shard.address()
+                                + " refuses: "
+                                + why,
+                        "start the target with "
+                                + (cluster ? "cluster-databases " : "databases ")
+                                + (database + 1L)
+                                + " or more, or select one database with --database N");
+            }
+        }
+        databases.add(database);
+    }
+
+    boolean hasCommand(String name) throws IOException {
+        return places(name).isPresent();
+    }
+
+    void requireCommand(String name) throws IOException {
+        if (!hasCommand(name)) {
+            throw new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "the data needs the command " + name + ", which the target does not have",
+                    "use a newer target; if it is a command of a module, --skip-modules leaves it out");
+        }
+    }
+
+    /// {@return the keys of a command}
+    List<byte[]> keys(String name, List<byte[]> command) throws IOException {
+        requireCommand(name);
+        // COMMAND INFO names no keys for a command with subcommands, and this one follows each
+        // XREADGROUP.
+        KeyPlaces places =
+                name.equals("XGROUP") ? new KeyPlaces(2, 2, 1, false) : places(name).orElseThrow();
+        List<byte[]> keys = new ArrayList<>();
+        if (places.movable() || places.first() == 0) {
+            return servers.ask(
+                                    shards.getFirst().address(),
+                                    link -> link.attempt("COMMAND", "GETKEYS", command))
+                            instanceof List<?> found
+                    ? ValueCommands.words(found)
+                    : keys;
+        }
+        int last =
+                places.last() < 0
+                        ? command.size() + places.last()
+                        : Math.min(places.last(), command.size() - 1);
+        for (int i = places.first(); i <= last; i += places.step()) {
+            keys.add(command.get(i));
+        }
+        return keys;
+    }
+
+    private Optional<KeyPlaces> places(String name) throws IOException {
+        Optional<KeyPlaces> known = commands.get(name);
+        if (known == null) {
+            Object reply =
+                    servers.ask(
+                            shards.getFirst().address(),
+                            link -> link.call("COMMAND", "INFO", name));
+            known =
+                    reply instanceof List<?> rows
+                                    && rows.getFirst() instanceof List<?> row
+                                    && !row.isEmpty()
+                            ? Optional.of(
+                                    new KeyPlaces(
+                                            number(row.get(3)),
+                                            number(row.get(4)),
+                                            Math.max(1, number(row.get(5))),
+                                            ((List<?>) row.get(2)).contains("movablekeys")))
+                            : Optional.empty();
+            commands.put(name, known);
+        }
+        return known;
+    }
+
+    private static int number(Object reply) {
+        return Integer.parseInt(reply.toString());
+    }
+}

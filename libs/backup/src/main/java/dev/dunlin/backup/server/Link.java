@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.server;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.ValueCommands;
+import dev.dunlin.formats.resp.MalformedReplyException;
+import dev.dunlin.formats.resp.Reply;
+import dev.dunlin.formats.resp.RespClient;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/// A connection to one server, in RESP2. No client library can turn its connection into that of a
+/// replica.
+///
+/// A reply is a [String] of one char per byte, a [List] of replies, or a [Refusal]. Nil is empty.
+///
+/// Thread: one reader and one writer.
+public final class Link implements Closeable {
+    /// An error reply.
+    public record Refusal(String text) {}
+
+    private final HostPort address;
+    private final Wire wire;
+    private final RespClient client;
+
+    Link(HostPort address, @Nullable SSLContext tls) throws IOException {
+        this.address = address;
+        this.wire = new Wire(address, tls);
+        this.client =
+                new RespClient(
+                        wire.input(), wire.output(), wire, RdbLimits.DEFAULT.stringBytesMax());
+    }
+
+    Wire wire() {
+        return wire;
+    }
+
+    /// Adds a command to those that the next [#flush] sends at the latest.
+    public void send(List<byte[]> command) throws IOException {
+        client.send(command);
+    }
+
+    public void flush() throws IOException {
+        client.flush();
+    }
+
+    /// {@return the reply to a command, which may be a refusal}
+    public Object attempt(Object... words) throws IOException {
+        send(ValueCommands.words(words));
+        flush();
+        return reply();
+    }
+
+    /// {@return the reply to a command} A refusal is thrown.
+    public Object call(Object... words) throws IOException {
+        Object reply = attempt(words);
+        if (reply instanceof Refusal refusal) {
+            throw error(words[0].toString(), refusal);
+        }
+        return reply;
+    }
+
+    /// {@return whether the server still answers} If not, as after its `timeout` for idle clients,
+    /// the connection is closed.
+    public boolean isAlive() {
+        try {
+            attempt("PING");
+            return true;
+        } catch (IOException _) {
+            close();
+            return false;
+        }
+    }
+
+    public ServerInfo info() throws IOException {
+        return ServerInfo.parse(call("INFO").toString());
+    }
+
+    /// {@return the error for the user when the server has refused `what`}
+    public BackupException error(String what, Refusal refusal) {
+        String text = address + " refuses " + what + ": " + refusal.text();
+        return switch (refusal.text().split(" ", 2)[0]) {
+            case "NOAUTH", "WRONGPASS" ->
+                    new BackupException(
+                            BackupException.Kind.DENIED,
+                            text,
+                            "check --password-file and --user; for the source of an import, --from-password-file and --from-user");
+            case "NOPERM" ->
+                    new BackupException(
+                            BackupException.Kind.DENIED,
+                            text,
+                            "give the user the rights that docs/backup.md lists");
+            case "LOADING", "CLUSTERDOWN", "MOVED", "ASK", "TRYAGAIN", "NOMASTERLINK", "BUSY" ->
+                    new BackupException(
+                            BackupException.Kind.UNSETTLED,
+                            text,
+                            "try again when clusterctl check finds nothing and no slot migration is running");
+            case "OOM" ->
+                    new BackupException(
+                            BackupException.Kind.FAILED, text, "raise maxmemory, or add shards");
+            case "READONLY" ->
+                    new BackupException(
+                            BackupException.Kind.PRECONDITION, text, "name its primary");
+            default ->
+                    new BackupException(
+                            BackupException.Kind.FAILED,
+                            text,
+                            "see that server's version, settings and log");
+        };
+    }
+
+    public Object reply() throws IOException {
+        skipEmptyLines();
+        try {
+            return plain(client.read());
+        } catch (MalformedReplyException _) {
+            throw notRedis();
+        }
+    }
+
+    /// A primary sends empty lines to show that it is alive while it prepares a snapshot.
+    private void skipEmptyLines() throws IOException {
+        while (true) {
+            ByteBuffer received = wire.received();
+            byte next = received.get(received.position());
+            if (next != '\r' && next != '\n') {
+                return;
+            }
+            received.get();
+        }
+    }
+
+    private static Object plain(Reply reply) {
+        return switch (reply) {
+            case Reply.Status status -> status.text();
+            case Reply.Failure failure -> new Refusal(failure.text());
+            case Reply.Int number -> Long.toString(number.value());
+            case Reply.Bulk bulk -> bulk.text(ISO_8859_1);
+            case Reply.Array array -> array.items().stream().map(Link::plain).toList();
+            case Reply.NilBulk _ -> "";
+            case Reply.NilArray _ -> List.of();
+        };
+    }
+
+    BackupException notRedis() {
+        return new BackupException(
+                BackupException.Kind.FAILED,
+                address + " does not answer as Redis does",
+                "name the port that clients use");
+    }
+
+    @Override
+    public void close() {
+        wire.close();
+    }
+}

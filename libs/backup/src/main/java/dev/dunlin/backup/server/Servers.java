@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.base.cluster.ClusterNode;
+import dev.dunlin.base.cluster.ClusterNodesParser;
+import dev.dunlin.base.cluster.HostPort;
+import dev.dunlin.base.cluster.SlotSet;
+import dev.dunlin.base.cluster.Topology;
+import dev.dunlin.base.secrets.NodeLogin;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/// A cluster or a single server, and the credentials and connections for it.
+///
+/// Thread: any. Requests share one connection to each server, and are sent one at a time.
+public final class Servers implements Closeable {
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
+
+    /// Something that needs a stable cluster.
+    @FunctionalInterface
+    public interface Attempt<T> {
+        T run() throws IOException;
+    }
+
+    private final List<HostPort> seeds = new ArrayList<>();
+    private final String user;
+    private final List<String> passwords;
+    private final @Nullable SSLContext tls;
+    private final Duration retryTimeout;
+    private final Map<HostPort, Link> links = new HashMap<>();
+
+    /// @param seeds `HOST:PORT` of at least one node; the first that answers counts
+    /// @param retryTimeout how long to wait for nodes that are down and for slot migrations
+    public Servers(List<String> seeds, NodeLogin login, Duration retryTimeout) throws IOException {
+        for (String text : seeds) {
+            HostPort seed = HostPort.parse(text);
+            if (seed == null) {
+                throw new BackupException(
+                        BackupException.Kind.USAGE,
+                        "the address of a server must be HOST:PORT",
+                        "write it like 127.0.0.1:6379");
+            }
+            this.seeds.add(seed);
+        }
+        this.user = login.user();
+        this.passwords = login.passwords().all();
+        this.tls = login.tls() == null ? null : login.tls().load().context();
+        this.retryTimeout = retryTimeout;
+    }
+
+    /// {@return a new connection, which the caller closes}
+    public Link connect(HostPort address) throws IOException {
+        var link = new Link(address, tls);
+        try {
+            logIn(link);
+            return link;
+        } catch (IOException e) {
+            link.close();
+            throw e;
+        }
+    }
+
+    private void logIn(Link link) throws IOException {
+        Object reply = "";
+        for (String password : passwords) {
+            reply =
+                    link.attempt(
+                            "AUTH",
+                            user.isEmpty() ? List.of() : user.getBytes(UTF_8),
+                            password.getBytes(UTF_8));
+            if (!(reply instanceof Link.Refusal)) {
+                return;
+            }
+        }
+        // Any other error may mean that the server needs no password. The next command shows that.
+        if (reply instanceof Link.Refusal refusal && refusal.text().startsWith("WRONGPASS")) {
+            throw link.error("the password", refusal);
+        }
+    }
+
+    /// {@return what `question` finds out on the shared connection}
+    public synchronized <T> T ask(HostPort address, Parallel.Task<Link, T> question)
+            throws IOException {
+        Link old = links.remove(address);
+        Link link = old != null && old.isAlive() ? old : connect(address);
+        try {
+            T answer = question.run(link);
+            links.put(address, link);
+            return answer;
+        } catch (IOException e) {
+            link.close();
+            throw e;
+        }
+    }
+
+    public ServerInfo info(Shard shard) throws IOException {
+        return ask(shard.address(), Link::info);
+    }
+
+    /// {@return the shards in the order of their slots}
+    ///
+    /// @throws BackupException unless each slot has exactly one owner, which has all of its keys
+    public List<Shard> shards() throws IOException {
+        HostPort seed = seed();
+        ServerInfo info = ask(seed, Link::info);
+        if (!info.text("sentinel_masters").isEmpty()) {
+            throw new BackupException(
+                    BackupException.Kind.USAGE,
+                    seed + " is a Sentinel, which has no data",
+                    "name the primary; SENTINEL GET-MASTER-ADDR-BY-NAME returns its address");
+        }
+        if (info.number("cluster_enabled") == 0) {
+            return List.of(shard(seed, info, SlotSet.ALL));
+        }
+        List<Shard> shards = new ArrayList<>();
+        SlotSet covered = SlotSet.EMPTY;
+        for (ClusterNode node : ask(seed, Servers::nodes)) {
+            if (!node.isPrimary() || node.slots().isEmpty()) {
+                continue;
+            }
+            // The seed's address may be that of a load balancer in front of all nodes.
+            HostPort address = node.address() == null ? seed : node.address();
+            Shard shard =
+                    ask(address, link -> shard(address, link.info(), ownSlots(address, link)));
+            if (shard.slots().isEmpty() || covered.intersects(shard.slots())) {
+                throw unsettled("the nodes do not agree on the slots of " + address);
+            }
+            covered = covered.union(shard.slots());
+            shards.add(shard);
+        }
+        if (!covered.equals(SlotSet.ALL)) {
+            throw unsettled(covered.complement().count() + " slots have no owner");
+        }
+        shards.sort(Comparator.comparingInt(shard -> shard.slots().next(0)));
+        return shards;
+    }
+
+    /// {@return the addresses of the replicas of a cluster's shard that have not failed}
+    public List<HostPort> replicas(Shard shard) throws IOException {
+        var topology = new Topology(ask(shard.address(), Servers::nodes));
+        return topology.nodes().stream()
+                .filter(node -> node.flags().isMyself())
+                .flatMap(primary -> topology.replicasOf(primary.id()).stream())
+                .filter(ClusterNode::isUsable)
+                .flatMap(replica -> Stream.ofNullable(replica.address()))
+                .toList();
+    }
+
+    /// Throws unless the cluster still consists of these shards.
+    public void requireUnchanged(List<Shard> before) throws IOException {
+        if (!shards().equals(before)) {
+            throw unsettled(
+                    "slots have moved or a primary was replaced in the cluster of "
+                            + seeds.getFirst());
+        }
+    }
+
+    private HostPort seed() {
+        for (HostPort seed : seeds.subList(0, seeds.size() - 1)) {
+            try {
+                return ask(seed, _ -> seed);
+            } catch (IOException _) {
+                // If none answers, the caller gets the error of the last.
+            }
+        }
+        return seeds.getLast();
+    }
+
+    private static Shard shard(HostPort address, ServerInfo info, SlotSet slots)
+            throws BackupException {
+        if (info.number("loading") != 0) {
+            throw unsettled(address + " is loading its data");
+        }
+        return new Shard(address, info.text("run_id"), slots);
+    }
+
+    private static SlotSet ownSlots(HostPort address, Link link) throws IOException {
+        ClusterNode own =
+                nodes(link).stream()
+                        .filter(node -> node.flags().isMyself())
+                        .findAny()
+                        .orElseThrow(link::notRedis);
+        if (!own.openSlots().isEmpty()) {
+            throw unsettled(
+                    "slot "
+                            + own.openSlots().getFirst().slot()
+                            + " is being migrated key by key at "
+                            + address);
+        }
+        if (!link.call("CLUSTER", "INFO").toString().contains("cluster_state:ok")) {
+            throw unsettled(address + " says that the cluster is down");
+        }
+        return own.slots();
+    }
+
+    private static List<ClusterNode> nodes(Link link) throws IOException {
+        try {
+            return ClusterNodesParser.parse(link.call("CLUSTER", "NODES").toString());
+        } catch (IllegalArgumentException _) {
+            throw link.notRedis();
+        }
+    }
+
+    static BackupException unsettled(String what) {
+        return new BackupException(
+                BackupException.Kind.UNSETTLED,
+                what,
+                "try again when clusterctl check finds nothing and no slot migration is running");
+    }
+
+    /// {@return the result of the first attempt that finds the cluster stable}
+    public <T> T withRetries(Progress progress, Attempt<T> attempt) throws IOException {
+        long beganNs = System.nanoTime();
+        for (int tries = 1; ; tries++) {
+            try {
+                return attempt.run();
+            } catch (BackupException e) {
+                if (e.kind() != BackupException.Kind.UNSETTLED
+                        || System.nanoTime() - beganNs >= retryTimeout.toNanos()) {
+                    throw e;
+                }
+                if (tries == 1) {
+                    progress.note(
+                            "waiting up to " + retryTimeout.toSeconds() + " s: " + e.getMessage());
+                }
+                progress.detail(String.valueOf(e.getMessage()));
+            }
+            close();
+            Parallel.pause(RETRY_PAUSE.multipliedBy(Math.min(tries, 8)));
+        }
+    }
+
+    /// Closes the shared connections.
+    @Override
+    public synchronized void close() {
+        links.values().forEach(Link::close);
+        links.clear();
+    }
+}

@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.server;
+
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.backup.run.BlockInput;
+import dev.dunlin.backup.run.Parallel;
+import dev.dunlin.backup.run.Progress;
+import dev.dunlin.base.cluster.Slot;
+import dev.dunlin.formats.rdb.RdbFormatException;
+import dev.dunlin.formats.rdb.RdbLimits;
+import dev.dunlin.formats.rdb.RdbReader;
+import dev.dunlin.formats.rdb.RdbRecord;
+import dev.dunlin.formats.rdb.RdbSource;
+import dev.dunlin.formats.rdb.ValueCommands;
+import dev.dunlin.formats.replication.ProtocolViolation;
+import dev.dunlin.formats.replication.RdbTransferParser;
+import dev.dunlin.formats.replication.SnapshotSink;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The data of one shard at one moment, as a replica gets it, and then its writes.
+///
+/// Thread: one reader; another thread may acknowledge.
+public final class Snapshot {
+    private static final Pattern FULL_SYNC = Pattern.compile("FULLRESYNC \\w+ (\\d{1,18})");
+    private static final RdbLimits LIMITS =
+            new RdbLimits(RdbLimits.STRING_BYTES_MAX, Integer.MAX_VALUE, false);
+
+    /// The reader takes long strings in pieces only from a source that names its length.
+    private static final long BYTES_MAX = 1L << 50;
+
+    private final Shard shard;
+    private final Link link;
+    private final long keys;
+    private final long offset;
+
+    /// Returns when the server has begun the snapshot.
+    Snapshot(Shard shard, Link link, ClusterSnapshot.Content content) throws IOException {
+        this.shard = shard;
+        this.link = link;
+        ServerInfo before = link.info();
+        keys = before.keys();
+        boolean withWrites = content == ClusterSnapshot.Content.DATA_AND_WRITES;
+        if (content != ClusterSnapshot.Content.SAVED_DATA) {
+            link.call("REPLCONF", "capa", "eof");
+        }
+        link.call(
+                "REPLCONF",
+                "capa",
+                "psync2",
+                "capa",
+                "dunlin-field-times",
+                "capa",
+                "dunlin-rdb-14");
+        // Valkey sends the times of hash fields only to its own version. Servers that refuse these
+        // two options work without them.
+        link.attempt("REPLCONF", "version", "9.0.0");
+        if (!withWrites) {
+            link.attempt("REPLCONF", "rdb-only", 1);
+        }
+        Matcher answer = FULL_SYNC.matcher(link.call("PSYNC", "?", -1).toString());
+        if (!answer.matches()) {
+            throw link.notRedis();
+        }
+        offset = Long.parseLong(answer.group(1));
+        if (!withWrites && offset < before.offset()) {
+            throw Servers.unsettled(
+                    shard.address()
+                            + " offers an older snapshot, which it is making for a replica");
+        }
+    }
+
+    public Shard shard() {
+        return shard;
+    }
+
+    long keys() {
+        return keys;
+    }
+
+    /// {@return where in the replication stream the snapshot was taken}
+    public long offset() {
+        return offset;
+    }
+
+    /// Passes the RDB file to `out`. It is read on the way, so that what cannot be restored is not
+    /// taken for a backup.
+    ///
+    /// @param phase counts keys
+    /// @return how many keys of the shard's own slots it has
+    public long copy(BlockInput.Tap out, Progress.Phase phase) throws IOException {
+        InputStream file =
+                BlockInput.tapped(
+                        new Transfer(),
+                        (bytes, index, count) -> {
+                            out.accept(bytes, index, count);
+                            phase.bytes().add(count);
+                        });
+        var reader = new RdbReader(RdbSource.of(file, BYTES_MAX), LIMITS);
+        long own = 0;
+        try {
+            for (RdbRecord next = reader.next();
+                    !(next instanceof RdbRecord.End);
+                    next = reader.next()) {
+                if (next instanceof RdbRecord.Entry entry) {
+                    phase.done().increment();
+                    own += shard.slots().contains(Slot.ofKey(entry.key())) ? 1 : 0;
+                }
+            }
+        } catch (RdbFormatException e) {
+            throw unreadable(e);
+        }
+        file.transferTo(OutputStream.nullOutputStream());
+        return own;
+    }
+
+    /// Passes the writes that follow the file to `out`, until the connection fails or is closed.
+    public void copyWrites(BlockInput.Tap out) throws IOException {
+        // A primary whose clients are paused sends no pings.
+        link.wire().allowSilence();
+        while (true) {
+            ByteBuffer bytes = link.wire().received();
+            out.accept(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+            bytes.position(bytes.limit());
+            Parallel.giveWay();
+        }
+    }
+
+    /// Tells the server how much has been applied. It sends no writes before it hears that, and
+    /// drops a replica that stays silent.
+    public void acknowledge(long applied) throws IOException {
+        link.send(ValueCommands.words("REPLCONF", "ACK", applied));
+        link.flush();
+    }
+
+    /// {@return the error for data of this server that makes no sense}
+    public BackupException unreadable(Exception cause) {
+        if (cause instanceof RdbFormatException format && format.nextStep() != null) {
+            return new BackupException(
+                    BackupException.Kind.PRECONDITION,
+                    "cannot read the data of " + shard.address() + ": " + format.reason(),
+                    format.nextStep());
+        }
+        return new BackupException(
+                BackupException.Kind.FAILED,
+                "cannot read the data of " + shard.address() + ": " + cause.getMessage(),
+                "see that server's log, and the versions in docs/backup.md");
+    }
+
+    /// The file without the header and the end mark of its transfer.
+    private final class Transfer extends BlockInput implements SnapshotSink {
+        private final RdbTransferParser parser = new RdbTransferParser(this);
+        private final ByteBuf ready = Unpooled.buffer();
+
+        @Override
+        public int read(byte[] target, int index, int countMax) throws IOException {
+            while (!ready.isReadable()) {
+                if (parser.done()) {
+                    return -1;
+                }
+                ready.clear();
+                ByteBuffer received = link.wire().received();
+                ByteBuf bytes = Unpooled.wrappedBuffer(received);
+                try {
+                    parser.feed(bytes);
+                } catch (ProtocolViolation e) {
+                    throw unreadable(e);
+                }
+                received.position(received.limit() - bytes.readableBytes());
+            }
+            int count = Math.min(countMax, ready.readableBytes());
+            ready.readBytes(target, index, count);
+            return count;
+        }
+
+        @Override
+        public void onStart(long totalBytes) {}
+
+        @Override
+        public void onBytes(ByteBuf buffer, int index, int length) {
+            ready.writeBytes(buffer, index, length);
+        }
+
+        @Override
+        public void onEnd() {}
+    }
+}

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.server;
+
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.base.cluster.HostPort;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/// A socket on which no read and no write waits for ever, and whose errors name the peer.
+///
+/// Thread: one reader and one writer.
+final class Wire implements Closeable {
+    private static final int CONNECT_MS = 10_000;
+    private static final int SILENCE_MS = 120_000;
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final HostPort address;
+    private final Socket socket = new Socket();
+    private final InputStream in;
+    private final OutputStream out;
+    private final ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
+    private final ByteBuffer unsent = ByteBuffer.allocate(BUFFER_BYTES);
+
+    /// Nodes are reached by address. As between nodes, the CA of a certificate is verified, but not
+    /// its names.
+    Wire(HostPort address, @Nullable SSLContext tls) throws IOException {
+        this.address = address;
+        try {
+            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MS);
+            socket.setTcpNoDelay(true);
+            socket.setSoTimeout(SILENCE_MS);
+        } catch (IOException e) {
+            socket.close();
+            throw new BackupException(
+                    BackupException.Kind.UNSETTLED,
+                    "no server answers at " + address + ": " + e.getMessage(),
+                    "check the address, and that the server runs");
+        }
+        Socket top =
+                tls == null
+                        ? socket
+                        : tls.getSocketFactory()
+                                .createSocket(socket, address.host(), address.port(), true);
+        in = top.getInputStream();
+        out = top.getOutputStream();
+    }
+
+    /// For a peer that may have nothing to say, and whose health the caller watches in another way.
+    void allowSilence() throws IOException {
+        socket.setSoTimeout(0);
+    }
+
+    /// {@return the bytes that have arrived, at least one} The caller moves the position past those
+    /// that it takes.
+    ByteBuffer received() throws IOException {
+        if (!received.hasRemaining()) {
+            try {
+                int count = in.read(received.array(), received.arrayOffset(), BUFFER_BYTES);
+                if (count < 0) {
+                    throw new EOFException("the server has closed it");
+                }
+                received.position(0).limit(count);
+            } catch (IOException e) {
+                throw lost(e);
+            }
+        }
+        return received;
+    }
+
+    /// {@return the same bytes as [#received], as a stream that fails instead of ending}
+    InputStream input() {
+        return new InputStream() {
+            @Override
+            public int read() throws IOException {
+                return received().get() & 0xff;
+            }
+
+            @Override
+            public int read(byte[] target, int offset, int length) throws IOException {
+                if (length == 0) {
+                    return 0;
+                }
+                int count = Math.min(length, received().remaining());
+                received.get(target, offset, count);
+                return count;
+            }
+        };
+    }
+
+    /// {@return a buffered stream to the peer}
+    OutputStream output() {
+        return new OutputStream() {
+            @Override
+            public void write(int oneByte) throws IOException {
+                write(new byte[] {(byte) oneByte}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                int done = 0;
+                while (done < length) {
+                    if (!unsent.hasRemaining()) {
+                        sendUnsent();
+                    }
+                    int count = Math.min(length - done, unsent.remaining());
+                    unsent.put(bytes, offset + done, count);
+                    done += count;
+                }
+            }
+
+            @Override
+            public void flush() throws IOException {
+                sendUnsent();
+            }
+        };
+    }
+
+    private void sendUnsent() throws IOException {
+        if (unsent.position() == 0) {
+            return;
+        }
+        // Sockets have no timeout for writing.
+        var written = new CompletableFuture<Boolean>();
+        written.orTimeout(SILENCE_MS, TimeUnit.MILLISECONDS)
+                .exceptionally(_ -> {
+                    close();
+                    return false;
+                });
+        try {
+            out.write(unsent.array(), unsent.arrayOffset(), unsent.position());
+            unsent.clear();
+        } catch (IOException e) {
+            throw lost(written.isDone() ? new SocketTimeoutException("Write timed out") : e);
+        } finally {
+            written.complete(true);
+        }
+    }
+
+    private BackupException lost(IOException cause) {
+        return new BackupException(
+                BackupException.Kind.LOST,
+                "the connection to " + address + " has failed: " + cause.getMessage(),
+                "see that server's log, and check that both sides agree on TLS");
+    }
+
+    @Override
+    public void close() {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.backup.store;
+
+import dev.dunlin.backup.run.BackupException;
+import dev.dunlin.base.secrets.TlsFiles;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/// Sets up the S3 library from the usual `AWS_` variables. Region and mode are always given to it.
+/// It reads profiles and asks other services only for credentials, and only if the variables have
+/// no keys.
+final class S3Clients {
+    /// With the pauses between them, these take about 25 s: less than a node waits for a replica
+    /// that does not read.
+    private static final int ATTEMPTS = 12;
+
+    private static final int CONNECTIONS_MAX = 1024;
+
+    private S3Clients() {}
+
+    static S3Client create(S3Options options, Map<String, String> variables) throws IOException {
+        options.validate();
+        String url =
+                options.endpoint() != null
+                        ? options.endpoint()
+                        : first(variables, "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL").orElse(null);
+        boolean pathStyle =
+                options.addressing() == null ? url != null : options.addressing().equals("path");
+        var http =
+                Apache5HttpClient.builder()
+                        .maxConnections(CONNECTIONS_MAX)
+                        .connectionTimeout(Duration.ofSeconds(10));
+        Optional<String> authorities = first(variables, "AWS_CA_BUNDLE");
+        if (authorities.isPresent()) {
+            http.tlsTrustManagersProvider(
+                    new TlsFiles(null, null, "", Path.of(authorities.get()), null)
+                                    .load()
+                                    .trustManagers()
+                            ::getTrustManagers);
+        }
+        var pauses =
+                BackoffStrategy.exponentialDelay(Duration.ofMillis(100), Duration.ofSeconds(10));
+        var retries =
+                AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                        .maxAttempts(ATTEMPTS)
+                        .backoffStrategy(pauses)
+                        .throttlingBackoffStrategy(pauses)
+                        .circuitBreakerEnabled(false)
+                        .build();
+        var builder =
+                S3Client.builder()
+                        .region(
+                                Region.of(
+                                        first(variables, "AWS_REGION", "AWS_DEFAULT_REGION")
+                                                .orElse("us-east-1")))
+                        .defaultsMode(DefaultsMode.STANDARD)
+                        .httpClientBuilder(http)
+                        // Many stores lack Amazon's newer checksums and chunks. All know
+                        // Content-MD5.
+                        .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                        .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                        .serviceConfiguration(s3 ->
+                                s3.chunkedEncodingEnabled(false).pathStyleAccessEnabled(pathStyle))
+                        .overrideConfiguration(all ->
+                                all.defaultProfileFile(ProfileFile.aggregator().build())
+                                        .retryStrategy(retries)
+                                        .apiCallTimeout(Duration.ofMinutes(10)));
+        if (url != null) {
+            if (!url.matches(
+                    "https?://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:]+])(:\\d{1,5})?(/[\\w./-]*)?")) {
+                throw new BackupException(
+                        BackupException.Kind.USAGE,
+                        "the endpoint of the store is not a URL",
+                        "write it like --s3-endpoint https://HOST:PORT");
+            }
+            builder.endpointOverride(URI.create(url));
+        }
+        return builder.credentialsProvider(credentials(variables)).build();
+    }
+
+    private static AwsCredentialsProvider credentials(Map<String, String> variables)
+            throws BackupException {
+        Optional<String> id = first(variables, "AWS_ACCESS_KEY_ID");
+        Optional<String> secret = first(variables, "AWS_SECRET_ACCESS_KEY");
+        Optional<String> token = first(variables, "AWS_SESSION_TOKEN");
+        if (id.isEmpty() && secret.isEmpty()) {
+            return standardChain();
+        }
+        if (id.isEmpty() || secret.isEmpty()) {
+            throw new BackupException(
+                    BackupException.Kind.USAGE,
+                    "the credentials for the store are incomplete",
+                    "set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+        }
+        return StaticCredentialsProvider.create(
+                token.isEmpty()
+                        ? AwsBasicCredentials.create(id.get(), secret.get())
+                        : AwsSessionCredentials.create(id.get(), secret.get(), token.get()));
+    }
+
+    /// {@return the SDK's chain: web identity, profile, container, instance role} It renews
+    /// temporary credentials during a long backup.
+    private static AwsCredentialsProvider standardChain() throws BackupException {
+        var chain = DefaultCredentialsProvider.builder().build();
+        try {
+            // Otherwise the first request would fail as if the store could not be reached.
+            chain.resolveCredentials();
+            return chain;
+        } catch (SdkException e) {
+            chain.close();
+            // The message first describes the chain, and then gives the failure of each source.
+            String failures = String.valueOf(e.getMessage()).replaceFirst("(?s)^.*?\\) : ", "");
+            throw new BackupException(
+                    BackupException.Kind.USAGE,
+                    "there are no credentials for the store: " + failures,
+                    "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY or AWS_PROFILE, or give the pod or machine an IAM role");
+        }
+    }
+
+    private static Optional<String> first(Map<String, String> variables, String... names) {
+        return Stream.of(names)
+                .map(name -> variables.getOrDefault(name, "").strip())
+                .filter(value -> !value.isEmpty())
+                .findFirst();
+    }
+}

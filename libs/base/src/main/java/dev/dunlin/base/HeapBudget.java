@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.base;
+
+/// Divides the Java heap of the process. No other class of the node reads its size.
+///
+/// ```
+/// 0 ................. 1/3 ........................... 2/3 ............... the whole heap
+///   state that is kept  |  what a running command needs  |  never given out
+///   (HeapAccount)       |  (hasRoom)                     |
+/// ```
+///
+/// The last third is the young generation. A large array must fit into the old one, and code that is not counted needs room too.
+///
+/// Thread: any; there is no state.
+public final class HeapBudget {
+    /// Less than this always fits into the part that is reserved, so callers need not ask.
+    public static final int UNCHECKED_BYTES = 1 << 20;
+
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory();
+
+    private HeapBudget() {}
+
+    /// {@return the limit of the heap}
+    public static long maxBytes() {
+        return MAX_BYTES;
+    }
+
+    /// {@return how much is in use, garbage included}
+    public static long usedBytes() {
+        Runtime runtime = Runtime.getRuntime();
+        return runtime.totalMemory() - runtime.freeMemory();
+    }
+
+    /// {@return how much may be in use while a command runs}
+    public static long usableBytes() {
+        return MAX_BYTES / 3 * 2;
+    }
+
+    /// {@return how much a command may still take without a collection; negative when too much is in use}
+    public static long freeBytes() {
+        return usableBytes() - usedBytes();
+    }
+
+    /// {@return how much a node may keep between commands: subscriptions, watched and tracked keys, users, scripts}
+    public static long keptBytesMax() {
+        return MAX_BYTES / 3;
+    }
+
+    /// {@return the limit of one queue or cache that has no [dev.dunlin.node.heap.HeapAccount], because another thread fills it}
+    public static long queueBytesMax() {
+        return MAX_BYTES / 8;
+    }
+
+    /// {@return how many arguments a request may have} Each takes 12 bytes here, and up to three times that in a replica.
+    public static long argumentsMax() {
+        return MAX_BYTES / 64;
+    }
+
+    /// {@return how much the JVM has taken from the system for the heap}
+    public static long committedBytes() {
+        return Runtime.getRuntime().totalMemory();
+    }
+
+    /// {@return whether so many bytes may be taken now} Collects garbage before it returns false.
+    public static boolean hasRoom(long bytes) {
+        if (bytes < UNCHECKED_BYTES || bytes <= freeBytes()) {
+            return true;
+        }
+        if (bytes > usableBytes()) {
+            return false;
+        }
+        collectGarbage();
+        return bytes <= freeBytes();
+    }
+
+    /// Stops the process until all garbage is collected. The JVM then returns unused heap to the system.
+    public static void collectGarbage() {
+        System.gc();
+    }
+}

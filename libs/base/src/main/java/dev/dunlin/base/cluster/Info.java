@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.base.cluster;
+
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+
+/// Reads numbers from the fields of `INFO`.
+public final class Info {
+    private static final Pattern DATABASE = Pattern.compile("db\\d{1,9}");
+    private static final Pattern NUMBER = Pattern.compile("-?\\d{1,18}");
+
+    private Info() {}
+
+    /// {@return the whole number in a field, or `otherwise`}
+    public static long number(Map<String, String> info, String field, long otherwise) {
+        String text = info.getOrDefault(field, "").strip();
+        return NUMBER.matcher(text).matches() ? Long.parseLong(text) : otherwise;
+    }
+
+    /// {@return the keys in all databases}
+    public static long keys(Map<String, String> info) {
+        return ofDatabases(info, "keys").sum();
+    }
+
+    /// {@return a number, such as `keys` or `avg_ttl`, of each database that has keys}
+    public static LongStream ofDatabases(Map<String, String> info, String name) {
+        var wanted = Pattern.compile("(?:^|,)" + name + "=(\\d{1,18})");
+        return info.entrySet().stream()
+                .filter(field -> DATABASE.matcher(field.getKey()).matches())
+                .flatMap(field -> wanted.matcher(field.getValue()).results())
+                .mapToLong(found -> Long.parseLong(found.group(1)));
+    }
+
+    /// {@return the version of the node's stored configuration; negative if it cannot store one}
+    public static long configurationVersion(Map<String, String> info) {
+        return number(info, "stored_configuration_version", -1);
+    }
+
+    /// {@return the program and its version, for people}
+    public static String version(Map<String, String> info) {
+        if (info.containsKey("dunlin_version")) {
+            return "Dunlin " + info.get("dunlin_version");
+        }
+        return info.containsKey("valkey_version")
+                ? "Valkey " + info.get("valkey_version")
+                : "Redis " + info.getOrDefault("redis_version", "unknown");
+    }
+}

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.base.config;
+
+/// Names a version of the [StoredConfiguration] on the bus (ADR 38).
+///
+/// @param checksum tells two versions with the same number apart
+public record ConfigurationStamp(long version, int checksum) {
+    /// That of a node that has stored nothing.
+    public static final ConfigurationStamp EMPTY = new ConfigurationStamp(0, 0);
+
+    /// That of an older Dunlin release, which may store a configuration but does not announce it.
+    public static final ConfigurationStamp UNANNOUNCED = new ConfigurationStamp(-1, 0);
+
+    /// {@return whether a node with this stamp lacks a change that a node with `other` has}
+    public boolean lacks(ConfigurationStamp other) {
+        return other.version > version || (other.version == version && other.checksum != checksum);
+    }
+}

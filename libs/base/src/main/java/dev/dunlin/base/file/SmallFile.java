@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.base.file;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Reads a text file with certificates or secrets, whichever system has saved it.
+public final class SmallFile {
+    /// The certificates of all public CAs together take a twentieth of this.
+    private static final int BYTES_MAX = 4 << 20;
+
+    private SmallFile() {}
+
+    /// {@return the lines that are not blank, without leading and trailing whitespace}
+    ///
+    /// @throws IOException naming the file and what is wrong with it
+    public static List<String> lines(Path file) throws IOException {
+        // Opening a pipe could take for ever.
+        if (!Files.isRegularFile(file)) {
+            throw new IOException("cannot read " + file + ": no such file");
+        }
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(BYTES_MAX + 1);
+        } catch (AccessDeniedException e) {
+            throw new IOException("cannot read " + file + ": permission denied", e);
+        }
+        if (bytes.length > BYTES_MAX) {
+            throw new IOException("cannot read " + file + ": it is larger than 4 MiB");
+        }
+        boolean wide = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
+        String text = new String(bytes, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+        // Files that were concatenated have a byte order mark each.
+        return text.replace("\uFEFF", "")
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty())
+                .toList();
+    }
+
+    /// {@return whether a line in a file of secrets is a comment} A secret may begin with `#` too, but then no space follows.
+    public static boolean isComment(String line) {
+        return line.matches("#+(\\s.*)?");
+    }
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.base.secrets;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// How to log in at nodes, according to the options and the environment.
+///
+/// @param user empty for the user `default`
+/// @param password empty for none; counts only without a file
+/// @param passwordFile has one password a line
+/// @param tls null for plain connections
+public record NodeLogin(
+        String user, String password, @Nullable Path passwordFile, @Nullable TlsFiles tls) {
+    /// {@return whether it gives access that an unauthenticated client does not have}
+    public boolean hasSecret() {
+        return !password.isEmpty() || passwordFile != null || (tls != null && tls.key() != null);
+    }
+
+    /// {@return the passwords as they are now}
+    public Passwords passwords() throws IOException {
+        if (passwordFile != null) {
+            return Passwords.read(passwordFile);
+        }
+        return new Passwords(password.isEmpty() ? List.of() : List.of(password));
+    }
+
+    /// {@return why a login may fail although the password in the file is right}
+    ///
+    /// It is no refusal, because an earlier release may have set the password from the same file.
+    public Optional<String> warning() throws IOException {
+        return passwordFile == null || passwords().areText()
+                ? Optional.empty()
+                : Optional.of(Passwords.notText(passwordFile));
+    }
+
+    /// Leaves out the password, because this may end up in a log.
+    @Override
+    public String toString() {
+        return "the login of " + (user.isEmpty() ? "default" : user);
+    }
+}

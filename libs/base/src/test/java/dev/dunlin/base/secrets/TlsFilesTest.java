@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.base.secrets;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dunlin.testkit.Authority;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Files that `openssl` has written, whole and damaged.
+class TlsFilesTest {
+    @TempDir Path directory;
+
+    private TlsMaterial load(String certificate, String key, String passphrase) throws IOException {
+        return new TlsFiles(
+                        directory.resolve(certificate),
+                        directory.resolve(key),
+                        passphrase,
+                        null,
+                        null)
+                .load();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rsa:2048", "ec -pkeyopt ec_paramgen_curve:P-384"})
+    void givenAKeyInEachFormat_whenLoaded_thenItFitsItsCertificate(String kind) throws IOException {
+        var authority = new Authority(directory);
+        authority.openssl("req -x509 -nodes -subj /CN=a -keyout a.key -out a.crt -newkey " + kind);
+        for (String form : List.of("pkey", "pkey -traditional")) {
+            authority.openssl(form + " -in a.key -out b.key");
+            assertThat(load("a.crt", "b.key", "").context()).isNotNull();
+        }
+        for (String form :
+                List.of(
+                        "pkey -aes256",
+                        "pkey -des3",
+                        "pkcs8 -topk8 -v2 aes128 -v2prf hmacWithSHA1",
+                        "pkey -traditional -aes256",
+                        "pkey -traditional -des3")) {
+            authority.openssl(form + " -in a.key -out b.key -passout pass:sesame");
+            assertThat(load("a.crt", "b.key", "sesame").key()).as(form).isNotNull();
+            assertThatThrownBy(() -> load("a.crt", "b.key", ""))
+                    .hasMessageContaining("give its passphrase");
+            assertThatThrownBy(() -> load("a.crt", "b.key", "wrong"))
+                    .hasMessageContaining("cannot be decrypted");
+        }
+    }
+
+    @Test
+    void givenOneFileSavedOnWindows_whenLoaded_thenItIsTheSame() throws IOException {
+        var issued = new Authority(directory).issue("a");
+        String both =
+                "\uFEFF"
+                        + Files.readString(issued.key())
+                        + "a remark\n"
+                        + Files.readString(issued.certificate());
+        for (var charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            Files.writeString(directory.resolve("both"), both.replace("\n", "\r\n"), charset);
+            assertThat(load("both", "both", "")).isEqualTo(load("a.crt", "a.key", ""));
+        }
+    }
+
+    @Test
+    void givenADirectoryOfAuthorities_whenLoaded_thenEachCountsOnce() throws IOException {
+        Path own = new Authority(directory).certificate();
+        Files.copy(
+                new Authority(directory.resolve("other")).certificate(),
+                directory.resolve("1a2b3c4d.0"));
+
+        assertThat(new TlsFiles(null, null, "", own, directory).load().authorities()).hasSize(2);
+    }
+
+    @Test
+    void givenWrongFiles_whenLoaded_thenTheErrorNamesFileAndReason() throws IOException {
+        var authority = new Authority(directory);
+        Files.writeString(
+                directory.resolve("cut"),
+                Files.readString(authority.issue("a").certificate()).substring(0, 200));
+        authority.openssl("x509 -in a.crt -signkey a.key -days -1 -out old.crt");
+
+        assertThatThrownBy(() -> load("none", "a.key", ""))
+                .hasMessageContaining("none: no such file");
+        assertThatThrownBy(() -> load("a.key", "a.key", ""))
+                .hasMessageContaining("a.key has no certificate");
+        assertThatThrownBy(() -> load("a.crt", "a.crt", ""))
+                .hasMessageContaining("a.crt has no private key");
+        assertThatThrownBy(() -> load("a.crt", "ca.key", ""))
+                .hasMessageContaining("ca.key does not belong");
+        assertThatThrownBy(() -> load("cut", "a.key", "")).hasMessageContaining("cut is cut off");
+        assertThatThrownBy(() -> load("old.crt", "a.key", ""))
+                .hasMessageContaining("old.crt expired on");
+    }
+
+    @Test
+    void givenFilesThatChange_whenChecked_thenOnlyAWholeRenewalCounts() throws IOException {
+        var authority = new Authority(directory);
+        var issued = authority.issue("a");
+        var next = authority.issue("b");
+        var renewal = new Renewal<>("certificates", issued.files()::load, issued.files().load());
+        assertThat(renewal.check()).isEmpty();
+
+        Files.copy(next.key(), issued.key(), StandardCopyOption.REPLACE_EXISTING);
+        assertThat(renewal.check()).isEmpty();
+
+        Files.copy(next.certificate(), issued.certificate(), StandardCopyOption.REPLACE_EXISTING);
+        assertThat(renewal.check()).contains(next.files().load());
+        assertThat(renewal.check()).isEmpty();
+    }
+}

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.formats.number;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.Arrays;
+
+/// Scores as Redis prints them since 7.2: the shortest text that identifies the double, so 0.1 is `0.1`. Redis 7.0 wrote all
+/// seventeen digits ([dev.dunlin.node.resp.DoubleText]).
+///
+/// ```
+/// 3            whole numbers up to 2^62, and larger ones with up to seven zeros after their significant digits
+/// 1.5, 0.001   numbers with up to six decimals, and all from 0.001 to below 10,000
+/// 1.5e-7       all others; exponents have a sign and no leading zeros
+/// ```
+///
+/// Numbers of up to fifteen digits, up to eleven of them after the point, are written without allocating anything.
+///
+/// Thread: stateless.
+public final class ScoreText {
+    /// The longest text: seventeen digits, seven zeros and a sign.
+    public static final int BYTES_MAX = 25;
+
+    /// Whole numbers up to this size are written as integers, without an exponent.
+    private static final double INTEGER_MAX = 0x1p62;
+
+    /// Decimal numbers of fewer than sixteen digits are all different doubles, so the first one that matches is the right one.
+    private static final double EXACT_MAX = 1e15;
+
+    private static final double[] POWERS = {
+        1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11
+    };
+
+    /// A number is written without an exponent if this takes at most this many additional zeros, or fewer decimals than this.
+    private static final int ZEROS_MAX = 7;
+
+    private ScoreText() {}
+
+    /// {@return the text in a new array}
+    public static byte[] of(double value) {
+        byte[] text = new byte[BYTES_MAX];
+        return Arrays.copyOf(text, write(value, text));
+    }
+
+    /// {@return whether the score is written, and stored, as an integer}
+    public static boolean isInteger(double value) {
+        return Math.abs(value) <= INTEGER_MAX && value == (long) value;
+    }
+
+    /// Writes the text at the start of `target`.
+    ///
+    /// @return its size, at most [#BYTES_MAX]
+    public static int write(double value, byte[] target) {
+        if (Double.isNaN(value)) {
+            return put("nan", target, 0);
+        }
+        int at = 0;
+        if (value < 0 || (value == 0 && 1 / value < 0)) {
+            target[at++] = '-';
+        }
+        double size = Math.abs(value);
+        if (size == Double.POSITIVE_INFINITY) {
+            return put("inf", target, at);
+        }
+        if (size == Double.MIN_VALUE) {
+            // Java writes two digits, although one is enough.
+            return put("5e-324", target, at);
+        }
+        if (isInteger(size)) {
+            return putDigits((long) size, Decimal.length((long) size), target, at);
+        }
+        for (int places = 1; places < POWERS.length; places++) {
+            double scaled = size * POWERS[places];
+            if (scaled >= EXACT_MAX) {
+                break;
+            }
+            // The quotient of two exact doubles is rounded only
+            // once, as it is when the text is read.
+            if (scaled == (long) scaled && scaled / POWERS[places] == size) {
+                return writeShortest((long) scaled, -places, target, at);
+            }
+        }
+        return writeParsed(Double.toString(size), target, at);
+    }
+
+    /// Writes `digits * 10^exponent` without zeros at its end. There are some when a product with fewer places was no whole number only
+    /// because it was rounded: 8.37 * 100 is a little less than 837.
+    private static int writeShortest(long digits, int exponent, byte[] target, int from) {
+        long rest = digits;
+        int places = exponent;
+        while (rest % 10 == 0) {
+            rest /= 10;
+            places++;
+        }
+        return write(rest, places, target, from);
+    }
+
+    /// Takes apart the text that Java writes, which is the shortest.
+    private static int writeParsed(String text, byte[] target, int from) {
+        long digits = 0;
+        int exponent = 0;
+        int trailingZeros = 0;
+        boolean behindPoint = false;
+        int i = 0;
+        for (; i < text.length() && text.charAt(i) != 'E'; i++) {
+            char c = text.charAt(i);
+            if (c == '.') {
+                behindPoint = true;
+                continue;
+            }
+            digits = digits * 10 + (c - '0');
+            trailingZeros = c == '0' ? trailingZeros + 1 : 0;
+            exponent -= behindPoint ? 1 : 0;
+        }
+        if (i < text.length()) {
+            exponent += Integer.parseInt(text, i + 1, text.length(), 10);
+        }
+        for (; trailingZeros > 0 && digits != 0; trailingZeros--) {
+            digits /= 10;
+            exponent++;
+        }
+        return write(digits, exponent, target, from);
+    }
+
+    /// Writes `digits * 10^exponent`; the last digit is not 0.
+    private static int write(long digits, int exponent, byte[] target, int from) {
+        int count = Decimal.length(digits);
+        int pointed = exponent + count - 1;
+        if (exponent >= 0 && pointed < count + ZEROS_MAX) {
+            int at = putDigits(digits, count, target, from);
+            return putZeros(exponent, target, at);
+        }
+        if (exponent < 0 && (exponent > -ZEROS_MAX || Math.abs(pointed) < 4)) {
+            return writePlain(digits, count, -exponent, target, from);
+        }
+        int at = putDigits(digits, count, target, from + 1);
+        target[from] = target[from + 1];
+        if (count > 1) {
+            target[from + 1] = '.';
+        } else {
+            at--;
+        }
+        target[at++] = 'e';
+        target[at++] = (byte) (pointed < 0 ? '-' : '+');
+        int size = Math.abs(pointed);
+        return putDigits(size, Decimal.length(size), target, at);
+    }
+
+    /// @param places how many decimals there are; when that is more than there are digits, zeros are added before them
+    private static int writePlain(long digits, int count, int places, byte[] target, int from) {
+        int at = from;
+        if (count <= places) {
+            target[at++] = '0';
+            target[at++] = '.';
+            at = putZeros(places - count, target, at);
+            return putDigits(digits, count, target, at);
+        }
+        long power = 1;
+        for (int i = 0; i < places; i++) {
+            power *= 10;
+        }
+        at = putDigits(digits / power, count - places, target, at);
+        target[at++] = '.';
+        return putDigits(digits % power, places, target, at);
+    }
+
+    private static int putDigits(long number, int count, byte[] target, int from) {
+        long rest = number;
+        for (int at = from + count - 1; at >= from; at--) {
+            target[at] = (byte) ('0' + rest % 10);
+            rest /= 10;
+        }
+        return from + count;
+    }
+
+    private static int putZeros(int count, byte[] target, int from) {
+        Arrays.fill(target, from, from + count, (byte) '0');
+        return from + count;
+    }
+
+    private static int put(String text, byte[] target, int from) {
+        byte[] bytes = text.getBytes(ISO_8859_1);
+        System.arraycopy(bytes, 0, target, from, bytes.length);
+        return from + bytes.length;
+    }
+}

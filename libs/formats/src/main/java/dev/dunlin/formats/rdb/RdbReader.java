@@ -1,0 +1,374 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.formats.rdb;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.dunlin.base.Invariant;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads an RDB file of version 1 to 14, or of version 80, which begins with `VALKEY080`, record by record, from a source that may be endless, slow or hostile.
+///
+/// ```
+/// REDIS0010 | fa aux.. | fe db | fb sizes | (fc expiry) type key value ... | ff | crc64
+/// ```
+///
+/// Every error in the file leads to an [RdbFormatException], after which the reader must not be used any more. A length in the
+/// file does not reserve memory: memory grows with the bytes that arrive, and is limited by [RdbLimits] for each string.
+///
+/// Long elements are kept in native memory until the next element or record is read, or the reader is closed.
+///
+/// Thread: one, which blocks when the source does. So it should not be the node's loop.
+public final class RdbReader implements AutoCloseable {
+    /// The newest version that is read.
+    public static final int VERSION_MAX = 14;
+
+    /// The first version with key metadata and with [RdbType#STREAM_4].
+    static final int VERSION_REDIS_8_6 = 13;
+
+    /// The version of Valkey 9, which has the types of version 11 and one more.
+    static final int VERSION_VALKEY = 80;
+
+    static final String MAGIC_VALKEY = "VALKEY0" + VERSION_VALKEY;
+    private static final String FOR_NEWER_VERSION =
+            "use a newer Dunlin, or copy the keys with a tool that sends ordinary commands";
+
+    /// Size of the name and version that a file begins with.
+    public static final int MAGIC_BYTES = 9;
+
+    /// Size of the smallest entry: a type, an empty key and an empty string.
+    private static final int ENTRY_BYTES_MIN = 3;
+
+    private static final int FIRST_VERSION_WITH_CHECKSUM = 5;
+
+    private final RdbInput input;
+    private final RdbDecoder decoder;
+    private final ValueParser values;
+    private final RdbLimits limits;
+
+    private int version;
+    private int db;
+    private long emptyKeysSkipped;
+    private boolean ended;
+    private boolean hasChecksum;
+
+    private @Nullable RdbType currentType;
+
+    /// The value that was returned last, which must be read to its end before the next record.
+    private @Nullable RdbValue unread;
+
+    private int payloadBytesMax;
+
+    /// The value that was returned last, as far as it has been read, if it is kept for [#payload].
+    private @Nullable ByteBuf kept;
+
+    public RdbReader(RdbSource source, RdbLimits limits) {
+        this.input = new RdbInput(source, limits.checksum());
+        this.decoder = new RdbDecoder(input, limits);
+        this.values = new ValueParser(decoder);
+        this.limits = limits;
+    }
+
+    /// {@return whether a file that begins like this is an RDB file, of whatever version}
+    ///
+    /// @param first its first [#MAGIC_BYTES] bytes, or all if it has fewer
+    public static boolean isRdb(byte[] first) {
+        String magic = new String(first, ISO_8859_1);
+        return magic.startsWith("REDIS") || magic.startsWith("VALKEY");
+    }
+
+    /// {@return whether payloads and files of this version can be read}
+    static boolean reads(int version) {
+        return version <= VERSION_MAX || version == VERSION_VALKEY;
+    }
+
+    /// {@return the version of the file, or 0 before the first record was read}
+    public int version() {
+        return version;
+    }
+
+    /// {@return how many bytes of the file were read so far}
+    public long offset() {
+        return input.offset();
+    }
+
+    /// {@return how many keys can follow at most; 0 when the source does not say how much is left}
+    public long keysLeftMax() {
+        long bytes = input.remainingMax();
+        return bytes == RdbSource.UNKNOWN ? 0 : bytes / ENTRY_BYTES_MIN;
+    }
+
+    /// {@return the key that was read last, whose value may be invalid; null when something else came after it}
+    public byte @Nullable [] currentKey() {
+        return decoder.key();
+    }
+
+    /// {@return the type of the value that was read last; null when something else came after it}
+    public @Nullable RdbType currentType() {
+        return currentType;
+    }
+
+    /// {@return whether the file ends with a checksum, which was then verified if the limits ask for it}
+    public boolean hasChecksum() {
+        return hasChecksum;
+    }
+
+    /// Makes [#payload] available for streams and values of modules, which commands cannot rebuild exactly.
+    public void keepPayloads(int bytesMax) {
+        payloadBytesMax = bytesMax;
+    }
+
+    /// Reads the rest of the current value.
+    ///
+    /// @return all of it as a [DumpPayload]; null when it is too long or was not kept
+    public byte @Nullable [] payload() throws IOException {
+        ByteBuf value = kept;
+        if (unread != null) {
+            unread.drain();
+            unread = null;
+        }
+        dropPayload();
+        if (value == null || value.maxWritableBytes() < DumpPayload.FOOTER_BYTES) {
+            return null;
+        }
+        DumpPayload.seal(value, 0);
+        return ByteBufUtil.getBytes(value);
+    }
+
+    /// Stops keeping the current value.
+    public void dropPayload() {
+        if (kept != null) {
+            input.copyTo(null);
+            kept = null;
+        }
+    }
+
+    private void keepPayload(RdbType type) {
+        switch (type) {
+            case STREAM, STREAM_2, STREAM_3, STREAM_4, STREAM_5, MODULE -> {
+                kept = Unpooled.buffer(1, payloadBytesMax).writeByte(type.code());
+                input.copyTo(kept);
+            }
+            default -> {}
+        }
+    }
+
+    /// See [ReaderMemory#retainStrings].
+    List<ByteBuf> retainLongStrings() {
+        return decoder.memory().retainStrings();
+    }
+
+    /// Frees native memory. The source stays open.
+    @Override
+    public void close() {
+        decoder.memory().free();
+    }
+
+    /// Skips what is left of the previous value, and reads the next record.
+    ///
+    /// @throws RdbFormatException when the file is invalid
+    /// @throws IOException when the source fails
+    /// @throws Invariant.Broken after [RdbRecord.End]
+    public RdbRecord next() throws IOException {
+        if (ended) {
+            throw Invariant.broken("the file has ended");
+        }
+        if (version == 0) {
+            version = readMagic();
+        }
+        dropPayload();
+        if (unread != null) {
+            unread.drain();
+            unread = null;
+        }
+        while (true) {
+            RdbRecord record = readRecord();
+            if (record != null) {
+                return record;
+            }
+        }
+    }
+
+    /// {@return bytes that were read from the source after the end of the file, such as the end mark of a transfer;
+    /// empty when called again}
+    public byte[] unread() {
+        return input.takeBuffered();
+    }
+
+    private int readMagic() throws IOException {
+        String magic = new String(input.readBytes(MAGIC_BYTES), ISO_8859_1);
+        if (magic.equals(MAGIC_VALKEY)) {
+            return VERSION_VALKEY;
+        }
+        if (magic.startsWith("VALKEY")) {
+            String version = magic.substring("VALKEY".length()).replaceAll("[^0-9]", "?");
+            String reason =
+                    "RDB version " + version + " of Valkey cannot be read, only " + VERSION_VALKEY;
+            throw !version.contains("?") && Integer.parseInt(version) > VERSION_VALKEY
+                    ? new RdbFormatException(input.offset(), reason, FOR_NEWER_VERSION)
+                    : input.corrupt(reason);
+        }
+        if (!magic.startsWith("REDIS")) {
+            throw input.corrupt("not an RDB file: it does not start with REDIS");
+        }
+        int number = 0;
+        for (char c : magic.substring("REDIS".length()).toCharArray()) {
+            number = c >= '0' && c <= '9' && number >= 0 ? number * 10 + c - '0' : -1;
+        }
+        if (number > VERSION_MAX) {
+            throw new RdbFormatException(
+                    input.offset(),
+                    "RDB version "
+                            + magic.substring("REDIS".length())
+                            + " cannot be read, only 1 to "
+                            + VERSION_MAX
+                            + " (Redis 8.8)",
+                    FOR_NEWER_VERSION);
+        }
+        if (number < 1) {
+            throw input.corrupt(
+                    "RDB version "
+                            + magic.substring("REDIS".length()).replaceAll("[^0-9]", "?")
+                            + " cannot be read, only 1 to "
+                            + VERSION_MAX);
+        }
+        return number;
+    }
+
+    /// {@return the next record, or null for one without a meaning here}
+    private @Nullable RdbRecord readRecord() throws IOException {
+        decoder.key(null);
+        decoder.memory().free();
+        currentType = null;
+        int opcode = input.readByte();
+        return switch (opcode) {
+            case RdbOpcode.AUX -> new RdbRecord.Aux(decoder.readText(), decoder.readText());
+            case RdbOpcode.SELECT_DB -> readSelectDb();
+            case RdbOpcode.RESIZE_DB ->
+                    new RdbRecord.ResizeDb(
+                            Math.max(0, decoder.readNumber()), Math.max(0, decoder.readNumber()));
+            case RdbOpcode.SLOT_INFO -> {
+                // Slot, keys, keys with expiry: hints, like those for a database.
+                decoder.readNumber();
+                decoder.readNumber();
+                decoder.readNumber();
+                yield null;
+            }
+            case RdbOpcode.FUNCTION -> new RdbRecord.Function(decoder.readString());
+            case RdbOpcode.FUNCTION_PRE_GA -> readFunctionPreGa();
+            case RdbOpcode.MODULE_AUX -> new RdbRecord.ModuleAux(ModuleData.skipAux(decoder));
+            case RdbOpcode.EOF -> readEnd();
+            default -> readEntry(opcode);
+        };
+    }
+
+    private RdbRecord readSelectDb() throws IOException {
+        db = decoder.readSmallNumber("database");
+        if (db >= limits.databases()) {
+            throw input.corrupt("database " + db + ", there are " + limits.databases());
+        }
+        return new RdbRecord.SelectDb(db);
+    }
+
+    private RdbRecord readEnd() throws IOException {
+        verifyChecksum();
+        ended = true;
+        return new RdbRecord.End(emptyKeysSkipped);
+    }
+
+    /// Attributes in any order, then type, key, value.
+    private RdbRecord.@Nullable Entry readEntry(int first) throws IOException {
+        long expireAtMs = RdbRecord.Entry.NEVER;
+        long idleSeconds = RdbRecord.Entry.UNKNOWN;
+        int frequency = RdbRecord.Entry.UNKNOWN;
+        boolean hasMetadata = false;
+        int opcode = first;
+        while (true) {
+            if (isKeyMetadata(opcode, version)) {
+                ModuleData.skipKeyMetadata(decoder);
+                hasMetadata = true;
+                opcode = input.readByte();
+            }
+            switch (opcode) {
+                case RdbOpcode.EXPIRE_AT_MS -> expireAtMs = expiry(input.readLong());
+                case RdbOpcode.EXPIRE_AT_SECONDS -> expireAtMs = expiry(input.readInt() * 1000L);
+                case RdbOpcode.IDLE -> idleSeconds = Math.max(0, decoder.readNumber());
+                case RdbOpcode.FREQUENCY -> frequency = input.readByte();
+                default -> {
+                    RdbType type = type(opcode);
+                    currentType = type;
+                    byte[] key = decoder.readString();
+                    decoder.key(key);
+                    if (hasMetadata) {
+                        throw decoder.unsupported(Unsupported.KEY_METADATA);
+                    }
+                    if (payloadBytesMax > 0) {
+                        keepPayload(type);
+                    }
+                    RdbValue value =
+                            type == RdbType.STRING ? decoder.readStringValue() : values.parse(type);
+                    if (ValueParser.isEmpty(value)) {
+                        emptyKeysSkipped++;
+                        return null;
+                    }
+                    unread = value;
+                    return new RdbRecord.Entry(db, key, expireAtMs, idleSeconds, frequency, value);
+                }
+            }
+            opcode = input.readByte();
+        }
+    }
+
+    static boolean isKeyMetadata(int opcode, int version) {
+        return opcode == RdbOpcode.KEY_METADATA
+                && version >= VERSION_REDIS_8_6
+                && version != VERSION_VALKEY;
+    }
+
+    private RdbType type(int code) throws RdbFormatException {
+        RdbType type = RdbType.ofCode(code, version);
+        if (type == null) {
+            throw input.corrupt("unknown type or opcode " + code);
+        }
+        return type;
+    }
+
+    /// As in Redis, -1 stands for "no expiry". All other times before 1970 become 1, because 0 means something else here.
+    private static long expiry(long unixMs) {
+        if (unixMs == -1) {
+            return RdbRecord.Entry.NEVER;
+        }
+        return Math.max(1, unixMs);
+    }
+
+    private RdbRecord.Function readFunctionPreGa() throws IOException {
+        String name = decoder.readText();
+        String engine = decoder.readText();
+        if (decoder.readNumber() != 0) {
+            decoder.readString();
+        }
+        String source = "#!" + engine + " name=" + name + "\n" + decoder.readText();
+        return new RdbRecord.Function(source.getBytes(ISO_8859_1));
+    }
+
+    /// A checksum of zero means that the writer had checksums turned off.
+    private void verifyChecksum() throws IOException {
+        if (version < FIRST_VERSION_WITH_CHECKSUM) {
+            return;
+        }
+        long computed = input.checksum();
+        long stated = input.readLong();
+        hasChecksum = stated != 0;
+        if (limits.checksum() && stated != 0 && stated != computed) {
+            throw input.corrupt(
+                    "checksum "
+                            + Long.toHexString(stated)
+                            + ", computed "
+                            + Long.toHexString(computed));
+        }
+    }
+}

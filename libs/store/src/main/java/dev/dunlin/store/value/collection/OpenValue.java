@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.store.value.collection;
+
+import dev.dunlin.store.keyspace.Database;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.offheap.Allocator;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.value.encoding.PackFrame;
+
+/// What the flyweights of all collection types have in common: the value that is open.
+///
+/// `open` one value, use it, open the next; no Java objects are allocated. Every change goes through the [Database], so that a
+/// running snapshot sees the old state first.
+///
+/// Thread: owned by the node's loop.
+///
+/// @param <V> the flyweight itself
+public abstract class OpenValue<V extends OpenValue<V>> {
+    protected final Allocator allocator;
+
+    protected Database database;
+    protected int slot;
+    protected long keyHash;
+
+    /// The entry of the open value. Changes may move it.
+    protected int ref;
+
+    protected OpenValue(Keyspace keyspace) {
+        this.allocator = keyspace.allocator();
+        this.database = keyspace.database(0);
+    }
+
+    protected abstract V self();
+
+    /// {@return the [dev.dunlin.store.keyspace.ValueKind] of an empty value}
+    protected abstract int emptyKind();
+
+    /// {@return how many bytes an empty value of this kind takes; most begin as a pack or a listpack}
+    protected int emptyBytes(int kind) {
+        return PackFrame.EMPTY_BYTES;
+    }
+
+    /// Makes the open value, which is [#emptyBytes] long, an empty value of this kind.
+    protected void writeEmpty(int kind) {
+        PackFrame.writeEmpty(value());
+    }
+
+    /// Called when another value has been opened.
+    protected void opened() {}
+
+    /// Opens the value of this entry for reading only.
+    public final V open(int entryRef) {
+        ref = entryRef;
+        opened();
+        return self();
+    }
+
+    /// Opens the value of this entry for reading and changing.
+    public final V open(Database inDatabase, int inSlot, int entryRef, long hashOfKey) {
+        database = inDatabase;
+        slot = inSlot;
+        keyHash = hashOfKey;
+        return open(entryRef);
+    }
+
+    /// Adds an empty value. The key must not be there yet, and the caller must then add an element.
+    ///
+    /// @param expireAtMs Unix time, or [Database#NO_EXPIRY]
+    public final V create(
+            Database inDatabase,
+            int inSlot,
+            long key,
+            int keyBytes,
+            long hashOfKey,
+            long expireAtMs) {
+        return create(inDatabase, inSlot, key, keyBytes, hashOfKey, expireAtMs, emptyKind());
+    }
+
+    final V create(
+            Database inDatabase,
+            int inSlot,
+            long key,
+            int keyBytes,
+            long hashOfKey,
+            long expireAtMs,
+            int kind) {
+        int entryRef =
+                inDatabase.insert(
+                        inSlot, key, keyBytes, hashOfKey, kind, emptyBytes(kind), expireAtMs);
+        open(inDatabase, inSlot, entryRef, hashOfKey);
+        writeEmpty(kind);
+        return self();
+    }
+
+    /// {@return the entry, which changes may have moved}
+    public final int ref() {
+        return ref;
+    }
+
+    /// {@return its [dev.dunlin.store.keyspace.ValueKind]}
+    public final int kind() {
+        return Entry.kind(allocator.address(ref));
+    }
+
+    /// {@return the address of the value}
+    protected final long value() {
+        return Entry.value(allocator.address(ref));
+    }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.store.value.stream;
+
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.store.keyspace.IdTree;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.StreamLayout;
+import dev.dunlin.store.offheap.Allocator;
+import dev.dunlin.store.offheap.Entry;
+import dev.dunlin.store.offheap.OrderedTree.Tie;
+
+/// The pending deliveries of a group in the order in which XREADGROUP CLAIM takes them: first the released ones, then the longest idle.
+///
+/// ```
+/// key        0 if released, else delivery time + 1 | turn | delivery
+/// payload    a block with the id of the entry
+/// ```
+///
+/// A group gets this tree at its first XNACK or CLAIM, so other groups pay nothing for it. A delivery must leave the tree before its time or turn changes.
+///
+/// Thread: owned by the node's loop.
+public final class IdleOrder {
+    private static final int ID_BYTES = 16;
+
+    private final Allocator allocator;
+    private final IdTree trees;
+    private final StreamGroups groups;
+
+    IdleOrder(Keyspace keyspace, StreamGroups groups) {
+        this.allocator = keyspace.allocator();
+        this.trees = keyspace.idTrees();
+        this.groups = groups;
+    }
+
+    private long pointer(int group) {
+        return Entry.value(allocator.address(group)) + StreamLayout.IDLE_ORDER;
+    }
+
+    private int tree(int group) {
+        return Memory.getInt(pointer(group));
+    }
+
+    /// Creates the tree if the group has none, in time proportional to its pending deliveries.
+    void require(int group) {
+        if (tree(group) == Allocator.NULL) {
+            Memory.putInt(pointer(group), trees.create());
+            for (long at = groups.seekGroup(group, 0, 0);
+                    at != StreamGroups.NONE;
+                    at = groups.next(at)) {
+                add(group, groups.delivery(at), groups.ms(at), groups.seq(at));
+            }
+        }
+    }
+
+    void add(int group, int delivery, long ms, long seq) {
+        if (tree(group) != Allocator.NULL) {
+            int id = allocator.allocate(ID_BYTES);
+            Memory.putLong(allocator.address(id), ms);
+            Memory.putLong(allocator.address(id) + StreamLayout.SEQUENCE, seq);
+            trees.insert(tree(group), high(delivery), low(delivery), id);
+        }
+    }
+
+    void remove(int group, int delivery) {
+        if (tree(group) != Allocator.NULL) {
+            allocator.free(trees.payload(trees.find(tree(group), high(delivery), low(delivery))));
+            trees.remove(tree(group), high(delivery), low(delivery));
+        }
+    }
+
+    private long high(int delivery) {
+        return groups.isReleased(delivery) ? 0 : Math.max(0, groups.deliveredMs(delivery)) + 1;
+    }
+
+    private long low(int delivery) {
+        return (long) Memory.getInt(allocator.address(delivery) + StreamLayout.DELIVERY_TURN) << 32
+                | Integer.toUnsignedLong(delivery);
+    }
+
+    /// {@return how many pending entries of a group are released} They come first.
+    public int released(int group) {
+        return tree(group) == Allocator.NULL ? 0 : trees.rank(tree(group), 1, 0, Tie.BEFORE);
+    }
+
+    /// {@return the position with so many deliveries before it, or [StreamGroups#NONE]; valid until a delivery changes}
+    public long at(int group, long before) {
+        require(group);
+        return trees.at(tree(group), before);
+    }
+
+    public long next(long position) {
+        return trees.next(position);
+    }
+
+    public int delivery(long position) {
+        return (int) trees.low(position);
+    }
+
+    /// {@return the id of the entry at a position}
+    public StreamId id(long position, StreamId target) {
+        long id = allocator.address(trees.payload(position));
+        return target.set(Memory.getLong(id), Memory.getLong(id + StreamLayout.SEQUENCE));
+    }
+
+    long memoryBytes(int group) {
+        return tree(group) == Allocator.NULL
+                ? 0
+                : trees.treeBytes(tree(group))
+                        + trees.size(tree(group)) * allocator.capacityFor(ID_BYTES);
+    }
+}

@@ -1,0 +1,285 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.store.value.stream;
+
+import dev.dunlin.formats.memory.Blob;
+import dev.dunlin.formats.memory.Memory;
+import dev.dunlin.store.keyspace.IdTree;
+import dev.dunlin.store.keyspace.Keyspace;
+import dev.dunlin.store.keyspace.StreamLayout;
+import dev.dunlin.store.offheap.Allocator;
+import dev.dunlin.store.offheap.NativeCopy;
+import dev.dunlin.store.offheap.NodeChain;
+import dev.dunlin.store.value.encoding.ListpackElement;
+import dev.dunlin.store.value.encoding.Pack;
+
+/// Changes the nodes of streams and keeps their indexes up to date. The caller ([StreamValue]) updates what a stream stores about
+/// itself.
+///
+/// The block of a node grows by half when it is full. The room that it does not need is freed when the next node begins.
+///
+/// Thread: owned by the node's loop.
+final class StreamNodes {
+    /// The largest listpack that a node may have, as in Redis.
+    private static final long LISTPACK_BYTES_MAX = 1L << 30;
+
+    private static final int NO_FLAGS = 0;
+
+    /// What a node with one entry needs at most besides its header and texts.
+    private static final int FIRST_FRAME_BYTES = 13;
+
+    private final Allocator allocator;
+    private final NodeChain chains;
+    private final IdTree trees;
+    private final ListpackElement element = new ListpackElement();
+    private final StreamEntry entry = new StreamEntry();
+    private final StreamListpack listpacks = new StreamListpack();
+
+    private long bytesMax = 4096;
+    private long entriesMax = 100;
+
+    StreamNodes(Keyspace keyspace) {
+        this.allocator = keyspace.allocator();
+        this.chains = keyspace.chains();
+        this.trees = keyspace.idTrees();
+    }
+
+    void limits(long bytes, long entries) {
+        bytesMax = bytes == 0 || bytes > LISTPACK_BYTES_MAX ? LISTPACK_BYTES_MAX : bytes;
+        entriesMax = entries;
+    }
+
+    long entriesMax() {
+        return entriesMax;
+    }
+
+    long live(int node) {
+        return StreamNode.live(chains.content(node));
+    }
+
+    /// Finds the id of the last entry of a node, deleted or not.
+    StreamId lastId(int node, StreamId target) {
+        entry.readBefore(chains.content(node), chains.bytes(node));
+        return target.set(entry.ms(), entry.seq());
+    }
+
+    // Adding
+
+    /// Adds an entry at the end of a stream.
+    void append(long stream, long ms, long seq, Texts texts, int first, int pairs) {
+        long textBytes = 0;
+        for (int i = 0; i < 2 * pairs; i++) {
+            textBytes += texts.bytes(first + i);
+        }
+        int last = NodeChain.last(stream);
+        if (last != Allocator.NULL && !isFull(last, textBytes)) {
+            appendEntry(stream, last, ms, seq, texts, first, pairs);
+            return;
+        }
+        if (last != Allocator.NULL) {
+            shrink(stream, last);
+        }
+        int node = appendEmpty(stream, ms, seq, texts, first, pairs);
+        appendEntry(stream, node, ms, seq, texts, first, pairs);
+    }
+
+    private boolean isFull(int node, long moreBytes) {
+        long content = chains.content(node);
+        return StreamListpack.bytes(content) + moreBytes >= bytesMax
+                || (entriesMax > 0
+                        && StreamNode.live(content) + StreamNode.deleted(content) >= entriesMax);
+    }
+
+    /// Creates a node with these fields as the master's, and with room for the first entry.
+    private int appendEmpty(long stream, long ms, long seq, Texts texts, int first, int pairs) {
+        int node =
+                chains.allocate(
+                        NO_FLAGS,
+                        encodedBytes(texts, first, 1, 2 * pairs)
+                                + StreamNode.HEADER_BYTES
+                                + FIRST_FRAME_BYTES);
+        long content = chains.content(node);
+        long to = StreamNode.begin(content, ms, seq, pairs);
+        int fileBytes = 0;
+        for (int i = 0; i < pairs; i++) {
+            to = text(texts, first + 2 * i).encodeTo(to);
+            fileBytes += element.entryBytes();
+        }
+        StreamNode.endFields(content, to, fileBytes);
+        chains.bytes(node, StreamNode.firstEntry(content));
+        link(stream, node);
+        return node;
+    }
+
+    private void link(long stream, int node) {
+        long content = chains.content(node);
+        chains.insertAfter(stream, NodeChain.last(stream), node);
+        trees.insert(
+                StreamLayout.index(stream), StreamNode.ms(content), StreamNode.seq(content), node);
+    }
+
+    private void appendEntry(
+            long stream, int toNode, long ms, long seq, Texts texts, int first, int pairs) {
+        boolean same = hasMasterFields(chains.content(toNode), texts, first, pairs);
+        int firstStored = same ? first + 1 : first;
+        int step = same ? 2 : 1;
+        int end = chains.bytes(toNode);
+        entry.set(chains.content(toNode), ms, seq, same, pairs);
+        int node =
+                writable(
+                        stream,
+                        toNode,
+                        end + entry.bytes(encodedBytes(texts, firstStored, step, entry.texts())));
+        long content = chains.content(node);
+        long to = entry.beginWriting(content, end);
+        int fileBytes = StreamListpack.frameBytes(content, entry);
+        for (int i = 0; i < entry.texts(); i++) {
+            to = text(texts, firstStored + step * i).encodeTo(to);
+            fileBytes += element.entryBytes();
+        }
+        chains.bytes(node, entry.endWriting(to));
+        StreamNode.countAdded(content, fileBytes);
+    }
+
+    private long encodedBytes(Texts texts, int first, int step, int count) {
+        long bytes = 0;
+        for (int i = 0; i < count; i++) {
+            bytes += text(texts, first + step * i).encodedBytes();
+        }
+        return bytes;
+    }
+
+    private ListpackElement text(Texts texts, int number) {
+        return element.ofMemory(texts.address(number), texts.bytes(number));
+    }
+
+    private boolean hasMasterFields(long content, Texts texts, int first, int pairs) {
+        if (StreamNode.fields(content) != pairs) {
+            return false;
+        }
+        int at = StreamNode.firstField(content);
+        for (int i = 0; i < pairs; i++) {
+            if (!Pack.matches(content, at, text(texts, first + 2 * i))) {
+                return false;
+            }
+            at = Pack.next(content, at);
+        }
+        return true;
+    }
+
+    /// Adds a node that already contains entries.
+    void append(long stream, long ms, long seq, Blob listpack) {
+        int filled =
+                NativeCopy.withAddress(
+                        allocator,
+                        listpack,
+                        address -> {
+                            int node = chains.allocate(NO_FLAGS, listpacks.nodeBytesMax(address));
+                            chains.bytes(
+                                    node, listpacks.read(ms, seq, address, chains.content(node)));
+                            return node;
+                        });
+        link(stream, filled);
+        shrink(stream, NodeChain.last(stream));
+    }
+
+    /// Adds a copy of a node of another stream.
+    void appendCopy(long stream, int source) {
+        int node = chains.allocate(NO_FLAGS, chains.bytes(source));
+        Memory.copy(chains.content(source), chains.content(node), chains.bytes(source));
+        chains.bytes(node, chains.bytes(source));
+        link(stream, node);
+    }
+
+    // Deleting
+
+    /// Deletes an entry, which must not be deleted yet. If it was the last one in its node, the node is removed.
+    ///
+    /// @param at its position
+    void delete(long stream, int node, int at) {
+        if (live(node) <= 1) {
+            remove(stream, node);
+        } else {
+            markDeleted(stream, node, at);
+        }
+    }
+
+    /// Deletes entries from the start of a node. The node stays, even if no entry is left.
+    ///
+    /// @param entries how many to delete at most
+    /// @param before only entries before this id are deleted
+    /// @return how many were deleted
+    long deleteFirst(long stream, int inNode, long entries, StreamId before) {
+        int node = inNode;
+        long deleted = 0;
+        for (int at = StreamNode.firstEntry(chains.content(node));
+                deleted < entries && at < chains.bytes(node);
+                at = entry.end()) {
+            entry.read(chains.content(node), at);
+            if (before.comparedTo(entry.ms(), entry.seq()) <= 0) {
+                break;
+            }
+            if (!entry.isDeleted()) {
+                node = markDeleted(stream, node, at);
+                deleted++;
+            }
+        }
+        return deleted;
+    }
+
+    /// {@return the node's reference, which may have changed}
+    private int markDeleted(long stream, int inNode, int at) {
+        int node = writable(stream, inNode, chains.bytes(inNode));
+        entry.read(chains.content(node), at).delete();
+        return node;
+    }
+
+    /// Removes a node from its stream and frees it.
+    void remove(long stream, int node) {
+        long content = chains.content(node);
+        trees.remove(StreamLayout.index(stream), StreamNode.ms(content), StreamNode.seq(content));
+        chains.remove(stream, node);
+    }
+
+    // Blocks
+
+    /// Makes sure that a node may be changed and has enough room.
+    ///
+    /// @return the node's reference, which may have changed
+    private int writable(long stream, int node, long needed) {
+        long capacity = chains.capacity(node);
+        if (capacity >= needed) {
+            return chains.isPinned(node) ? move(stream, node, capacity) : node;
+        }
+        // Room to grow, but not far above the size at which the node is full.
+        long ample = Math.min(capacity + capacity / 2, Math.max(bytesMax, needed + needed / 8));
+        return move(stream, node, Math.max(needed, ample));
+    }
+
+    private void shrink(long stream, int node) {
+        long bytes = chains.bytes(node);
+        if (chains.capacityFor(bytes) < chains.capacity(node)) {
+            move(stream, node, bytes);
+        }
+    }
+
+    /// Replaces a node with a new one that has the same content.
+    private int move(long stream, int node, long capacity) {
+        int made = chains.allocate(NO_FLAGS, capacity);
+        long content = chains.content(made);
+        Memory.copy(chains.content(node), content, chains.bytes(node));
+        chains.bytes(made, chains.bytes(node));
+        trees.replace(
+                StreamLayout.index(stream), StreamNode.ms(content), StreamNode.seq(content), made);
+        chains.replace(stream, node, made);
+        return made;
+    }
+
+    /// {@return bytes of native memory that all nodes take}
+    long memoryBytes(long stream) {
+        long bytes = 0;
+        for (int node = NodeChain.first(stream); node != Allocator.NULL; node = chains.next(node)) {
+            bytes += allocator.capacity(node);
+        }
+        return bytes;
+    }
+}

@@ -1,8 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/// The geometry of the GEO commands. The positions themselves are scores in a sorted set.
-///
-/// Read [Geohash] first, which converts between positions and scores; then [GeoShape], the area of a search; then [Trigonometry].
-@NullMarked
-package dev.dunlin.node.value.geo;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/// Streams and their consumer groups.
-///
-/// Read [StreamValue] first; then [StreamNode], the layout of the entries; then [StreamGroups], the groups and their pending entries.
-@NullMarked
-package dev.dunlin.node.value.stream;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/// Operations on the bytes of strings.
-///
-/// [Bitmap] and [BitOperation] treat a string as bits. [LongDouble] is the arithmetic of INCRBYFLOAT. [Glob] matches patterns.
-@NullMarked
-package dev.dunlin.node.value.string;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.testkit;
+
+/// What `bin/dev verify --long` adds to the usual run: more seeds and rounds, and further variants of a test. Every behaviour keeps a
+/// test in the usual run.
+public final class Repetition {
+    /// The JUnit tag of tests that only the long run has. They are excluded from the usual run, not skipped.
+    public static final String TAG = "repetition";
+
+    private static final boolean LONG = Boolean.getBoolean("test.long");
+
+    private Repetition() {}
+
+    /// {@return the number that applies to this run}
+    public static int of(int usual, int inLongRun) {
+        return LONG ? inLongRun : usual;
+    }
+
+    /// {@return the value of a system property if it is set, otherwise the number that applies to this run}
+    public static int of(String property, int usual, int inLongRun) {
+        return Integer.getInteger(property, of(usual, inLongRun));
+    }
+}
