@@ -241,13 +241,12 @@ final class AdminCommands {
         String ip = announced.ip().isEmpty() ? myself.address.ip() : announced.ip();
         NodeAddress address = announced.withIp(ip);
         if (!address.equals(myself.address)
-                || !java.util.Objects.equals(config.humanNodename(), myself.humanNodename)) {
+                || !java.util.Objects.equals(config.humanNodename(), myself.details.humanNodename())) {
             myself.address = address;
-            myself.humanNodename = config.humanNodename();
+            myself.details.name(config.humanNodename());
             core.outbox.save();
         }
-        myself.location = config.location();
-        myself.endpoints = config.endpoints();
+        myself.details.configured(config);
         if (config.replicaNoFailover()) {
             myself.set(NodeFlags.NO_FAILOVER);
         } else {

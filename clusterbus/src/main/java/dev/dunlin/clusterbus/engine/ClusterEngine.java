@@ -196,7 +196,7 @@ public final class ClusterEngine {
                     publisher.publish(publish.sharded(), publish.body());
             case Event.HostReported(HostStatus status, long _) -> hostReported(status);
             case Event.InSyncReported(InSyncStatus status, long _) -> core.inSync = status;
-            case Event.ConfigurationStored stored -> core.myself().configuration = stored.stamp();
+            case Event.ConfigurationStored stored -> core.myself().details.stored(stored.stamp());
             case Event.WritesPaused(long offset, long _) -> {
                 core.status = core.status.withOffset(offset);
                 manualFailover.writesPaused(links);

@@ -111,7 +111,7 @@ public record EngineConfig(
     /// How long another primary may serve on an answer of ours. Older versions take half a node
     /// timeout, so that is assumed of every node that does not say otherwise.
     public long leaseMsOf(Node primary) {
-        return primary.shortLease ? leaseMs : Math.max(leaseMs, nodeTimeoutMs / 2);
+        return primary.header.shortLease() ? leaseMs : Math.max(leaseMs, nodeTimeoutMs / 2);
     }
 
     /// How long an answered ping lets a primary serve if it has no replica: until the silent nodes

@@ -117,7 +117,7 @@ final class Inbox {
             links.disconnect(link);
             return;
         }
-        node.dataReceivedMs = core.nowMs;
+        node.pings.heard(core.nowMs);
         core.outbox.answer(new Effect.Deliver(message.sharded(), message.body()));
     }
 
@@ -218,11 +218,8 @@ final class Inbox {
     }
 
     private void headerEffects(Node sender, BusHeader header) {
-        sender.dataReceivedMs = core.nowMs;
-        sender.shortLease = header.messageFlags().has(MessageFlags.SHORT_LEASE);
-        sender.isKeeperCapable = header.messageFlags().has(MessageFlags.KEEPER);
-        sender.isInSync = header.messageFlags().has(MessageFlags.IN_SYNC);
-        voterSet(sender, header);
+        sender.pings.heard(core.nowMs);
+        sender.header.received(header, core.nowMs);
         if (header.messageFlags().hasExtData()) {
             sender.set(NodeFlags.EXTENSIONS_SUPPORTED);
         }
@@ -240,29 +237,19 @@ final class Inbox {
             sender.touch();
             core.outbox.saveAndSync();
         }
-        sender.heardOffset(header.offset(), core.nowMs);
+        
         recovering(sender, header.messageFlags().has(MessageFlags.RECOVERING));
-        sender.paused = header.messageFlags().isPaused();
-        if (sender.paused) {
+        if (header.messageFlags().isPaused()) {
             manualFailover.pausedHeader(sender, header.offset());
         }
     }
 
-    private void voterSet(Node sender, BusHeader header) {
-        VoterSet named =
-                header.messageFlags().has(MessageFlags.ALL_VOTE)
-                        ? VoterSet.ALL
-                        : VoterSet.PRIMARIES;
-        sender.voterSet = header.isPrimary() ? named : null;
-    }
 
     private void recovering(Node sender, boolean recovering) {
         if (recovering) {
             manualFailover.primaryRestarted(sender);
         }
-        if (recovering != (sender.recoveringSinceMs != 0)) {
-            sender.recoveringSinceMs = recovering ? core.nowMs : 0;
-            sender.nominatedUs = false;
+        if (sender.header.recovers(recovering, core.nowMs)) {
             core.othersRecover = true;
             core.detailChanged();
         }
@@ -275,9 +262,9 @@ final class Inbox {
         }
         if (node == sender) {
             // A primary steps down, because it has restarted (see Recovery) or is stuck.
-            node.leaseReleased = true;
-            node.declaredFailedMs = core.nowMs;
-            node.nominatedUs = message.header().messageFlags().isForceAck();
+            node.grant.release();
+            node.failure.declared(core.nowMs);
+            node.header.nominates(message.header().messageFlags().isForceAck());
         }
         failures.failReceived(node, sender);
     }
@@ -331,7 +318,7 @@ final class Inbox {
         if (message instanceof Ping && link.id.inbound()) {
             membership.moved(sender, addressOf(link, header, sender.address.hostname()));
         }
-        sender.claimsSlots = !header.slots().isEmpty();
+        sender.header.heartbeat(header);
         boolean wasReplica = sender.isReplica();
         roles.heard(sender, header);
         voting.settle(sender, header);
@@ -353,10 +340,7 @@ final class Inbox {
 
     /// An answer on our own link: the node is alive, and may have confirmed our lease.
     private void pong(Link link, Node sender, boolean holdsUsFailed, BusHeader header) {
-        sender.answeredMs = core.nowMs;
-        sender.pongReceivedMs = core.nowMs;
-        sender.dataReceivedMs = core.nowMs;
-        sender.pingSentMs = 0;
+        sender.pings.answered(core.nowMs);
         failures.pongReceived(sender);
         Long sentMs = link.pingsInFlight.poll();
         if (sentMs != null) {

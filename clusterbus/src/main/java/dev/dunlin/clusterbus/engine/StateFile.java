@@ -51,12 +51,12 @@ final class StateFile {
                     new PersistedNode(
                             node.id(),
                             node.address,
-                            node.humanNodename,
+                            node.details.humanNodename(),
                             node.shardId(),
                             NodeFlags.of(node.flags() & ~VOLATILE),
                             node.primary == null ? null : node.primary.id(),
-                            node.pingSentMs,
-                            node.pongReceivedMs,
+                            node.pings.pingSentMs(),
+                            node.pings.pongReceivedMs(),
                             node.claimEpoch(),
                             node.isMyself() || node.linked(),
                             node.slots()));
@@ -130,16 +130,13 @@ final class StateFile {
                         flags,
                         saved.address(),
                         nowMs);
-        node.humanNodename = saved.humanNodename();
+        node.details.name(saved.humanNodename());
         node.configEpoch = node.isReplica() ? 0 : saved.configEpoch();
-        node.pongReceivedMs = saved.pongReceivedMs() == 0 ? 0 : nowMs;
-        node.dataReceivedMs = nowMs;
-        if (node.isFailed()) {
-            node.failedAtMs = nowMs;
+        if (saved.pongReceivedMs() != 0) {
+            node.pings.answeredOthers(nowMs);
         }
-        if (node.has(NodeFlags.PFAIL | NodeFlags.FAIL)) {
-            node.downSinceMs = nowMs;
-        }
+        node.pings.heard(nowMs);
+        node.failure.startTimers(node, nowMs);
         return node;
     }
 }

@@ -54,7 +54,7 @@ final class ViewBuilder {
     ClusterView build() {
         if (isDue()) {
             timesAtMs = core.nowMs;
-            core.myself().offset = core.status.offset();
+            core.myself().header.ownOffset(core.status.offset());
             for (Node node : core.table.nodes()) {
                 node.touch();
             }

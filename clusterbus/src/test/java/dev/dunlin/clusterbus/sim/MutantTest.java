@@ -23,10 +23,10 @@ class MutantTest {
     static List<Mutant> mutants() {
         var anyMember =
                 new Edit(
-                        "engine/RecordStore.java",
+                        "engine/state/RecordStore.java",
                         "&& mine.members().contains(core.asMember())",
                         "");
-        var noCheck = new Edit("engine/Terms.java", "!newest.members().contains(me) ||", "");
+        var noCheck = new Edit("engine/lossless/Terms.java", "!newest.members().contains(me) ||", "");
         return List.of(
                 Mutant.of("any replica may stand", anyMember, noCheck),
                 Mutant.of(
@@ -39,21 +39,21 @@ class MutantTest {
                         new Edit("engine/CommitTracker.java", "&& term >= leadership.term()", "")),
                 Mutant.of(
                         "the primary stops waiting before the drop is written",
-                        new Edit("engine/InSyncViews.java", "held.members().stream(),", "")),
+                        new Edit("engine/lossless/InSyncViews.java", "held.members().stream(),", "")),
                 Mutant.of(
                         "a replica joins before it has caught up",
                         new Edit(
-                                "engine/InSyncSet.java",
+                                "engine/lossless/InSyncSet.java",
                                 "core.inSync.caughtUp().contains(candidate) &&",
                                 "")),
                 Mutant.of(
                         "a replica is waited for only after it has joined",
                         new Edit(
-                                "engine/InSyncSet.java",
+                                "engine/lossless/InSyncSet.java",
                                 "core.inSync.caughtUp().contains(candidate) &&",
                                 ""),
                         new Edit(
-                                "engine/InSyncViews.java",
+                                "engine/lossless/InSyncViews.java",
                                 "pending.members().stream(), Stream.ofNullable(set.joining())",
                                 "Stream.<Member>empty()")),
                 Mutant.of(
@@ -75,26 +75,26 @@ class MutantTest {
                 Mutant.of(
                         "a keeper ignores its promise",
                         new Edit(
-                                "engine/RecordWriter.java",
+                                "engine/lossless/RecordWriter.java",
                                 "if (theirs.promisedTerm() > term) {",
                                 "if (proposal != null && (proposal.equals(theirs.record()) || !proposal.isNewerThan(theirs.record()))) { agreed.add(node); } else if (theirs.promisedTerm() > term) {")),
                 Mutant.of(
                         "the winner does not write the record",
                         new Edit(
-                                "engine/Terms.java",
+                                "engine/lossless/Terms.java",
                                 "write(first.next(term, core.myself().id()));",
                                 "written(first.next(term, core.myself().id()));")),
                 Mutant.of(
                         "a keeper is replaced by a node without the record",
                         new Edit(
-                                "engine/RecordWriter.java",
+                                "engine/lossless/RecordWriter.java",
                                 "quorums(asked).stream().allMatch(this::hasMajority)",
                                 "quorums(asked).stream().allMatch(list -> hasMajority(list) || (proposal == null && list.stream().filter(id -> agreed.contains(id)"
                                         + " || core.table.find(id) == null || core.table.find(id).isFailed()).count() > 1))")),
                 Mutant.of(
                         "keepers change in one step",
                         new Edit(
-                                "engine/KeeperChoice.java",
+                                "engine/lossless/KeeperChoice.java",
                                 "record.withKeepers(record.keepers(), better)",
                                 "record.withKeepers(choose().size() == 3 ? choose() : better, List.of())")),
                 Mutant.of(
@@ -106,7 +106,7 @@ class MutantTest {
                 Mutant.of(
                         "the source aborts after it has given the slots away",
                         new Edit(
-                                "engine/SlotTransfers.java",
+                                "engine/lossless/SlotTransfers.java",
                                 "return taken ? replace(record, transfer, null, record.slots()) : record;",
                                 "changesSeen = -1; return !taken && core.nowMs % 500 > 30 ? record"
                                         + " : replace(record, transfer, null, taken ? record.slots() : record.slots().union(transfer.slots()));")),
@@ -119,10 +119,10 @@ class MutantTest {
                 Mutant.of(
                         "a new node may take a slot",
                         new Edit(
-                                "engine/LosslessRefusals.java",
+                                "engine/lossless/LosslessRefusals.java",
                                 "|| takesLosslessSlots(command, core)",
                                 ""),
-                        new Edit("engine/RecordStore.java", "found.add(record);", "")),
+                        new Edit("engine/state/RecordStore.java", "found.add(record);", "")),
                 Mutant.of(
                         "a write is committed below min-copies",
                         new Edit(

@@ -34,13 +34,13 @@ final class CatchUp {
     }
 
     private boolean hasCaughtUp(HostStatus status, Node primary, long nodeTimeoutMs) {
-        if (primary.offsetReceivedMs == 0) {
+        if (primary.header.offsetReceivedMs() == 0) {
             // The bus has not heard from the primary. A stream that has flowed for a node timeout
             // counts instead.
             upSinceMs = upSinceMs == NONE ? status.sinceMs() : upSinceMs;
             return status.sinceMs() - upSinceMs >= nodeTimeoutMs;
         }
-        targetOffset = Math.min(targetOffset, primary.offset);
+        targetOffset = Math.min(targetOffset, primary.header.offset());
         return status.offset() >= targetOffset;
     }
 }

@@ -250,12 +250,12 @@ public final class FailoverElection {
             // A member has every committed write, however old its data is.
             return primary.isFailed()
                     && !core.myself().has(NodeFlags.NO_FAILOVER)
-                    && (primary.nominatedUs || !isJustBack());
+                    && (primary.header.nominatedUs() || !isJustBack());
         }
         return primary.isFailed()
                 && !core.myself().has(NodeFlags.NO_FAILOVER)
                 && core.position().hasHistory()
-                && (primary.nominatedUs || (dataIsFresh(primary) && !isJustBack()));
+                && (primary.header.nominatedUs() || (dataIsFresh(primary) && !isJustBack()));
     }
 
     /// Notes when replication from a failed primary resumes, or starts for the first time. A
@@ -317,7 +317,7 @@ public final class FailoverElection {
         for (Node sibling : primary.replicas) {
             if (!sibling.isMyself()) {
                 heartbeats.announce(sibling);
-                if (sibling.pingSentMs == 0) {
+                if (sibling.pings.pingSentMs == 0) {
                     heartbeats.ping(sibling);
                 }
             }
@@ -325,7 +325,7 @@ public final class FailoverElection {
     }
 
     private Standing standing(Node primary) {
-        if (primary.nominatedUs) {
+        if (primary.header.nominatedUs()) {
             return new Standing(0, true);
         }
         Node myself = core.myself();
@@ -334,13 +334,13 @@ public final class FailoverElection {
         for (Node sibling : primary.replicas) {
             if (sibling.isMyself()
                     || sibling.has(NodeFlags.NO_FAILOVER | NodeFlags.FAIL)
-                    || (core.records.isLossless() && !sibling.isInSync)) {
+                    || (core.records.isLossless() && !sibling.header.isInSync())) {
                 continue;
             }
             if (isAhead(sibling.position(), sibling.id(), core.position(), myself.id())) {
                 ahead++;
             }
-            proven &= sibling.offsetReceivedMs >= primary.downSinceMs;
+            proven &= sibling.header.offsetReceivedMs() >= primary.failure.downSinceMs;
         }
         return new Standing(ahead, proven && ahead == 0);
     }
@@ -409,7 +409,7 @@ public final class FailoverElection {
     private void notifySiblingsAhead(Node primary) {
         for (Node sibling : primary.replicas) {
             if (!sibling.isMyself() && sibling.position().isAheadOf(core.position())) {
-                core.outbox.send(sibling.outbound, new Fail(headers.header(), primary.id()));
+                core.outbox.send(sibling.links.outbound(), new Fail(headers.header(), primary.id()));
             }
         }
     }
@@ -449,7 +449,7 @@ public final class FailoverElection {
         voteTimeoutMs = manual ? shortTimeoutMs() : retryMs();
         core.outbox.saveAndSync();
         var header = headers.header();
-        if (!manual && core.nowMs - primary.failedAtMs <= core.config.nodeTimeoutMs() / 2) {
+        if (!manual && core.nowMs - primary.failure.failedAtMs <= core.config.nodeTimeoutMs() / 2) {
             // A voter may not know yet that the primary has failed; this arrives before
             // the request, on the same link. Do not repeat an old verdict: a voter that has cleared
             // it had a reason, and two candidates would keep a healthy primary failed for ever.

@@ -68,9 +68,9 @@ public final class FailureDetection {
             if (node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE)) {
                 continue;
             }
-            if (node.has(NodeFlags.NOADDR) && node.pingSentMs == 0) {
+            if (node.has(NodeFlags.NOADDR) && node.pings.pingSentMs == 0) {
                 // A ping that cannot be sent counts as unanswered.
-                node.pingSentMs = core.nowMs;
+                node.pings.pingSentMs = core.nowMs;
             }
             dropStuckLink(node);
             if (pingIsDue(node)) {
@@ -84,11 +84,11 @@ public final class FailureDetection {
     /// We were frozen for `gapMs`, so the silence of that time does not count against other nodes.
     public void forgiveSilence(long gapMs) {
         for (Node node : core.table.nodes()) {
-            if (node.pingSentMs != 0) {
-                node.pingSentMs = Math.min(core.nowMs, node.pingSentMs + gapMs);
+            if (node.pings.pingSentMs != 0) {
+                node.pings.pingSentMs = Math.min(core.nowMs, node.pings.pingSentMs + gapMs);
             }
-            node.dataReceivedMs = Math.min(core.nowMs, node.dataReceivedMs + gapMs);
-            node.refusedConnects = 0;
+            node.pings.dataReceivedMs = Math.min(core.nowMs, node.pings.dataReceivedMs + gapMs);
+            node.links.forgetRefusals();
         }
     }
 
@@ -96,11 +96,11 @@ public final class FailureDetection {
     /// New links begin with new pings.
     public void askAgain() {
         for (Node node : core.table.nodes()) {
-            if (node.outbound != null
-                    && (node.pingSentMs != 0 || !node.outbound.pingsInFlight.isEmpty())) {
+            if (node.links.outbound() != null
+                    && (node.pings.pingSentMs != 0 || !node.links.outbound().pingsInFlight.isEmpty())) {
                 links.dropOutbound(node);
             }
-            node.pingSentMs = 0;
+            node.pings.pingSentMs = 0;
         }
     }
 
@@ -114,11 +114,11 @@ public final class FailureDetection {
         for (int sample = 0; sample < RANDOM_PING_SAMPLES; sample++) {
             Node node = nodes.get(core.random.nextInt(nodes.size()));
             if (!node.linked()
-                    || node.pingSentMs != 0
+                    || node.pings.pingSentMs != 0
                     || node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE)) {
                 continue;
             }
-            if (oldest == null || node.pongReceivedMs < oldest.pongReceivedMs) {
+            if (oldest == null || node.pings.pongReceivedMs < oldest.pings.pongReceivedMs) {
                 oldest = node;
             }
         }
@@ -128,13 +128,13 @@ public final class FailureDetection {
     }
 
     private void dropStuckLink(Node node) {
-        Link link = node.outbound;
+        Link link = node.links.outbound();
         long halfMs = core.config.nodeTimeoutMs() / 2;
         if (link != null
-                && node.pingSentMs != 0
+                && node.pings.pingSentMs != 0
                 && core.nowMs - link.createdMs > core.config.nodeTimeoutMs()
-                && core.nowMs - node.pingSentMs > halfMs
-                && (core.nowMs - node.dataReceivedMs > halfMs || needsAnswerOf(node))) {
+                && core.nowMs - node.pings.pingSentMs > halfMs
+                && (core.nowMs - node.pings.dataReceivedMs > halfMs || needsAnswerOf(node))) {
             links.dropOutbound(node);
         }
     }
@@ -146,16 +146,16 @@ public final class FailureDetection {
     }
 
     private boolean pingIsDue(Node node) {
-        if (!node.linked() || node.pingSentMs != 0) {
+        if (!node.linked() || node.pings.pingSentMs != 0) {
             return false;
         }
         if (node.primary == core.myself() && lease.awaitsAnswerOf(node)) {
             return true;
         }
         if (deservesHeartbeat(node) || mayTakeOver(node)) {
-            return core.nowMs - node.lastPingMs >= heartbeatIntervalMs();
+            return core.nowMs - node.pings.lastPingMs >= heartbeatIntervalMs();
         }
-        return core.nowMs - node.pongReceivedMs > core.config.pingIntervalMs();
+        return core.nowMs - node.pings.pongReceivedMs > core.config.pingIntervalMs();
     }
 
     /// Clients wait while a primary has no lease, so it asks again soon, however long the node
@@ -191,12 +191,12 @@ public final class FailureDetection {
         }
         if (isSilent(node) || isDeadProcess(node)) {
             node.set(NodeFlags.PFAIL);
-            node.downSinceMs = core.nowMs;
+            node.failure.downSinceMs = core.nowMs;
             core.info(
                     "node suspected node="
                             + node.id()
                             + " silentMs="
-                            + (core.nowMs - node.dataReceivedMs));
+                            + (core.nowMs - node.pings.dataReceivedMs));
             core.topologyChanged();
             newlySuspected.add(node);
             decideFailure(node);
@@ -205,22 +205,22 @@ public final class FailureDetection {
 
     private boolean isSilent(Node node) {
         long timeoutMs = core.config.nodeTimeoutMs();
-        return node.pingSentMs != 0
-                && core.nowMs - node.pingSentMs > timeoutMs
-                && core.nowMs - node.dataReceivedMs > timeoutMs;
+        return node.pings.pingSentMs != 0
+                && core.nowMs - node.pings.pingSentMs > timeoutMs
+                && core.nowMs - node.pings.dataReceivedMs > timeoutMs;
     }
 
     private boolean isDeadProcess(Node node) {
         long leaseMs = core.config.leaseMsOf(node);
         boolean refuses =
-                node.refusedConnects >= REFUSED_CONNECTS_MIN
-                        && core.nowMs - node.lastRefusedMs <= REFUSED_RECENTLY_MS
-                        && node.linksEndedByPeer;
+                node.links.refusedConnects() >= REFUSED_CONNECTS_MIN
+                        && core.nowMs - node.links.lastRefusedMs() <= REFUSED_RECENTLY_MS
+                        && node.links.linksEndedByPeer();
         return (refuses || node.has(NodeFlags.NOADDR))
                 && !node.linked()
-                && node.inbound == null
-                && core.nowMs - node.dataReceivedMs >= leaseMs
-                && core.nowMs - node.lastConfirmedMs >= leaseMs
+                && node.links.inbound() == null
+                && core.nowMs - node.pings.dataReceivedMs >= leaseMs
+                && core.nowMs - node.grant.lastConfirmedMs >= leaseMs
                 && core.config.fastFailover()
                 && hasCandidate(node);
     }
@@ -236,9 +236,9 @@ public final class FailureDetection {
                 continue;
             }
             boolean current =
-                    replica.isMyself() || replica.offsetReceivedMs >= primary.dataReceivedMs;
-            long offset = replica.isMyself() ? core.position().offset() : replica.offset;
-            if (current && offset >= primary.settledOffset) {
+                    replica.isMyself() || replica.header.offsetReceivedMs() >= primary.pings.dataReceivedMs;
+            long offset = replica.isMyself() ? core.position().offset() : replica.header.offset();
+            if (current && offset >= primary.header.settledOffset()) {
                 return true;
             }
         }
@@ -277,7 +277,7 @@ public final class FailureDetection {
 
     /// `reporter` says that `node` is suspected or failed.
     public void report(Node node, Node reporter) {
-        if (node.failureReports.put(reporter.id(), core.nowMs) == null) {
+        if (node.failure.failureReports.put(reporter.id(), core.nowMs) == null) {
             node.touch();
         }
         decideFailure(node);
@@ -285,21 +285,21 @@ public final class FailureDetection {
 
     /// `reporter` says that `node` is healthy.
     public void withdraw(Node node, Node reporter) {
-        if (node.failureReports.remove(reporter.id()) != null) {
+        if (node.failure.failureReports.remove(reporter.id()) != null) {
             node.touch();
         }
     }
 
     /// {@return how many other voters suspect the node at present}
     public int reports(Node node) {
-        if (!node.failureReports.isEmpty()
-                && node.failureReports
+        if (!node.failure.failureReports.isEmpty()
+                && node.failure.failureReports
                         .values()
                         .removeIf(time -> core.nowMs - time > 2 * core.config.nodeTimeoutMs())) {
             node.touch();
         }
         int count = 0;
-        for (NodeId reporter : node.failureReports.keySet()) {
+        for (NodeId reporter : node.failure.failureReports.keySet()) {
             Node voter = core.table.find(reporter);
             if (voter != null && core.voters.contains(voter)) {
                 count++;
@@ -313,7 +313,7 @@ public final class FailureDetection {
     private void decideFailure(Node node) {
         if (!node.isSuspected()
                 || node.isFailed()
-                || node.failureReports.size() + 1 < core.voters.quorum()) {
+                || node.failure.failureReports.size() + 1 < core.voters.quorum()) {
             return;
         }
         int opinions = reports(node) + (core.voters.contains(core.myself()) ? 1 : 0);
@@ -358,9 +358,9 @@ public final class FailureDetection {
     private void fail(Node node) {
         node.clear(NodeFlags.PFAIL);
         node.set(NodeFlags.FAIL);
-        node.failedAtMs = core.nowMs;
-        if (node.downSinceMs == 0) {
-            node.downSinceMs = core.nowMs;
+        node.failure.failedAtMs = core.nowMs;
+        if (node.failure.downSinceMs == 0) {
+            node.failure.downSinceMs = core.nowMs;
         }
         core.outbox.saveSoon(core.nowMs);
         core.topologyChanged();
@@ -368,7 +368,7 @@ public final class FailureDetection {
 
     /// A PONG came on our own link: the only thing that clears a suspicion.
     public void pongReceived(Node node) {
-        node.refusedConnects = 0;
+        node.links.forgetRefusals();
         if (node.isSuspected()) {
             node.clear(NodeFlags.PFAIL);
             recovered(node);
@@ -380,8 +380,8 @@ public final class FailureDetection {
     }
 
     private void recovered(Node node) {
-        node.recoveredAtMs = core.nowMs;
-        node.downSinceMs = 0;
+        node.failure.recoveredAtMs = core.nowMs;
+        node.failure.downSinceMs = 0;
         core.outbox.saveSoon(core.nowMs);
         core.topologyChanged();
     }
@@ -393,8 +393,8 @@ public final class FailureDetection {
         if (node.isReplica() || node.slotCount() == 0) {
             return true;
         }
-        boolean stepsDown = node.leaseReleased && node.recoveringSinceMs != 0;
-        long sinceMs = stepsDown ? node.declaredFailedMs : node.failedAtMs;
+        boolean stepsDown = node.grant.leaseReleased && node.header.recoveringSinceMs() != 0;
+        long sinceMs = stepsDown ? node.failure.declaredFailedMs : node.failure.failedAtMs;
         return core.nowMs - sinceMs > 2 * core.config.nodeTimeoutMs();
     }
 }

@@ -26,11 +26,11 @@ public final class LeaseGrants {
     public boolean grant(Node asker, BusHeader header) {
         boolean confirmed =
                 !asker.isFailed()
-                        && core.nowMs >= asker.voteMayWinUntilMs
+                        && core.nowMs >= asker.vote.voteMayWinUntilMs
                         && !claimsWhatOthersOwn(asker, header);
         if (confirmed && header.isPrimary()) {
-            asker.lastConfirmedMs = core.nowMs;
-            asker.leaseReleased = false;
+            asker.grant.lastConfirmedMs = core.nowMs;
+            asker.grant.leaseReleased = false;
         }
         return confirmed;
     }
@@ -50,8 +50,8 @@ public final class LeaseGrants {
     /// {@return whether we must not vote for a replacement of `primary` yet}
     boolean promisedTo(Node primary) {
         // Promises from before a restart are forgotten, so assume the worst.
-        long promisedMs = Math.max(primary.lastConfirmedMs, core.startedMs);
-        return !primary.leaseReleased && core.nowMs < promisedMs + core.config.leaseMsOf(primary);
+        long promisedMs = Math.max(primary.grant.lastConfirmedMs, core.startedMs);
+        return !primary.grant.leaseReleased && core.nowMs < promisedMs + core.config.leaseMsOf(primary);
     }
 
     private boolean claimsWhatOthersOwn(Node asker, BusHeader header) {

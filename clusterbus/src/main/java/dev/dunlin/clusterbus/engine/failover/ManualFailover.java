@@ -68,7 +68,7 @@ public final class ManualFailover {
     /// CLUSTER FAILOVER on a replica.
     public void ask(Node primary) {
         begin(Phase.ASKED);
-        core.outbox.send(primary.outbound, new MfStart(headers.header()));
+        core.outbox.send(primary.links.outbound(), new MfStart(headers.header()));
         core.info("manual failover requested primary=" + primary.id());
     }
 
@@ -155,7 +155,7 @@ public final class ManualFailover {
     public void tick() {
         checkCaughtUp();
         // The replica has to learn the offset even if a message got lost.
-        if (phase == Phase.PAUSED && replica != null && replica.pingSentMs == 0) {
+        if (phase == Phase.PAUSED && replica != null && replica.pings.pingSentMs == 0) {
             heartbeats.ping(replica);
         }
     }

@@ -161,7 +161,7 @@ public final class Recovery {
         List<Node> peers = core.table.shardPeers();
         if (record != null && record.lossless()) {
             peers.removeIf(peer ->
-                    !record.hasMember(peer.id()) || (peer.answeredMs != 0 && !peer.isInSync));
+                    !record.hasMember(peer.id()) || (peer.pings.answeredMs != 0 && !peer.header.isInSync()));
         }
         return peers;
     }
@@ -169,14 +169,14 @@ public final class Recovery {
     /// A replica that has not noticed the end of its link may have applied more than it reports. A
     /// former primary that still claims slots will follow us as soon as it hears who has them.
     private boolean hasAnswered(Node member) {
-        return member.answeredMs != 0
-                && (member.primary == core.myself() || !member.claimsSlots)
-                && (member.history == null || !member.history.linkUp());
+        return member.pings.answeredMs != 0
+                && (member.primary == core.myself() || !member.header.claimsSlots())
+                && (member.details.history() == null || !member.details.history().linkUp());
     }
 
     private boolean isAhead(Node member) {
         return member.primary == core.myself()
-                && member.answeredMs != 0
+                && member.pings.answeredMs != 0
                 && member.position().isAheadOf(core.position());
     }
 
@@ -190,8 +190,8 @@ public final class Recovery {
     /// A Dunlin replica that is ahead is waited for as long as it answers. Other servers do not
     /// support nominations, and may never run for election.
     private boolean isGivenUp(Node member) {
-        boolean willStand = isAhead(member) && member.history != null;
-        long sinceMs = willStand ? member.answeredMs : core.startedMs;
+        boolean willStand = isAhead(member) && member.details.history() != null;
+        long sinceMs = willStand ? member.pings.answeredMs : core.startedMs;
         return core.nowMs - sinceMs
                 > core.config.nodeTimeoutMs()
                         * (member.isGone() || core.records.isLossless() ? 1 : SILENT_TIMEOUTS);
@@ -214,7 +214,7 @@ public final class Recovery {
             if (!node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE)
                     && (declared || node.primary != core.myself())) {
                 core.outbox.send(
-                        node.outbound,
+                        node.links.outbound(),
                         new Fail(
                                 nominate && node == newest ? nomination : header,
                                 core.myself().id()));

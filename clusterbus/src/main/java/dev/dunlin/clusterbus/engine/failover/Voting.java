@@ -48,7 +48,7 @@ public final class Voting {
     /// @param outranked whether we are a better candidate for the same shard
     public void requested(Node candidate, BusHeader header, boolean outranked) {
         if (vote(candidate, header, outranked)) {
-            core.outbox.send(candidate.outbound, new FailoverAuthAck(headers.header()));
+            core.outbox.send(candidate.links.outbound(), new FailoverAuthAck(headers.header()));
         }
     }
 
@@ -64,7 +64,7 @@ public final class Voting {
         if (primary != null
                 && core.records.losslessOf(primary) != null
                 && !candidate.isMyself()
-                && !candidate.isInSync) {
+                && !candidate.header.isInSync()) {
             // It may not know that its shard is lossless, or we may have missed that the mode was
             // switched off.
             core.debug("failover vote denied candidate=" + candidate.id() + " reason=NOT_IN_SYNC");
@@ -119,7 +119,7 @@ public final class Voting {
         return core.myself().leadsSlots()
                 || (request.messageFlags().has(MessageFlags.ALL_VOTE)
                         && primary != null
-                        && primary.voterSet != VoterSet.PRIMARIES);
+                        && primary.header.voterSet() != VoterSet.PRIMARIES);
     }
 
     /// Settles our vote for a replacement of `sender` once `sender` itself says that it follows the
@@ -128,12 +128,12 @@ public final class Voting {
     /// longer withhold its lease or make its other replicas wait. Without this, a shard that is
     /// handed back at once would stall.
     public void settle(Node sender, BusHeader header) {
-        NodeId votedFor = sender.votedFor;
+        NodeId votedFor = sender.vote.votedFor;
         if (votedFor != null
                 && !header.isPrimary()
                 && votedFor.equals(header.primary())
-                && header.configEpoch() >= sender.votedEpoch) {
-            sender.settleVote();
+                && header.configEpoch() >= sender.vote.votedEpoch) {
+            sender.vote.settle();
         }
     }
 
@@ -149,27 +149,27 @@ public final class Voting {
         // Our own lease is no obstacle: voting for our replacement ends it.
         boolean promised = !primary.isMyself() && grants.promisedTo(primary);
         boolean failed = primary.isMyself() ? core.steppingDown : primary.isFailed();
-        return new Incumbent(failed, promised, primary.votedAtMs, primary.votedFor);
+        return new Incumbent(failed, promised, primary.vote.votedAtMs, primary.vote.votedFor);
     }
 
     private void grant(Node candidate, Node primary, long epoch, boolean forced) {
         core.table.recordVote(epoch);
-        long sinceVoteMs = core.nowMs - primary.votedAtMs;
-        if (!candidate.id().equals(primary.votedFor)
+        long sinceVoteMs = core.nowMs - primary.vote.votedAtMs;
+        if (!candidate.id().equals(primary.vote.votedFor)
                 || sinceVoteMs >= 2 * core.config.nodeTimeoutMs()) {
             // A repeated vote does not restart the time that the siblings have to wait. Otherwise
             // two candidates that each have a part of the votes could block each other for ever.
-            primary.votedAtMs = core.nowMs;
+            primary.vote.votedAtMs = core.nowMs;
         }
-        primary.votedFor = candidate.id();
-        primary.votedEpoch = epoch;
+        primary.vote.votedFor = candidate.id();
+        primary.vote.votedEpoch = epoch;
         long mayWinMs =
                 forced
                         ? Math.min(
                                 core.config.manualFailoverTimeoutMs(),
                                 core.config.electionTimeoutMs())
                         : core.config.electionTimeoutMs();
-        primary.voteMayWinUntilMs = core.nowMs + mayWinMs;
+        primary.vote.voteMayWinUntilMs = core.nowMs + mayWinMs;
         core.outbox.saveAndSync();
         core.info("failover vote granted candidate=" + candidate.id() + " epoch=" + epoch);
         if (primary.isMyself()) {

@@ -127,7 +127,7 @@ public final class WriteLease {
 
     /// {@return whether the lease waits for `replica` to answer a ping that has not been sent yet}
     boolean awaitsAnswerOf(Node replica) {
-        return !held && replica.lastPingMs < contactSinceMs;
+        return !held && replica.pings.lastPingMs < contactSinceMs;
     }
 
     /// We have just become a primary, or taken a new configEpoch. Only answers to pings sent from
@@ -148,10 +148,10 @@ public final class WriteLease {
     private void countFromNow() {
         notBeforeMs = core.nowMs;
         for (Node node : core.table.nodes()) {
-            node.confirmedSentMs = 0;
-            node.answeredSentMs = 0;
-            if (node.outbound != null) {
-                node.outbound.voidPings();
+            node.lease.confirmedSentMs = 0;
+            node.lease.answeredSentMs = 0;
+            if (node.links.outbound() != null) {
+                node.links.outbound().voidPings();
             }
         }
     }
@@ -173,9 +173,9 @@ public final class WriteLease {
         if (sentMs < notBeforeMs || heldFailed) {
             return;
         }
-        node.answeredSentMs = Math.max(node.answeredSentMs, sentMs);
+        node.lease.answeredSentMs = Math.max(node.lease.answeredSentMs, sentMs);
         if (core.voters.contains(node) && (held || epoch <= epochServed)) {
-            node.confirmedSentMs = Math.max(node.confirmedSentMs, sentMs);
+            node.lease.confirmedSentMs = Math.max(node.lease.confirmedSentMs, sentMs);
         }
     }
 
@@ -288,7 +288,7 @@ public final class WriteLease {
         }
         for (Node node : core.table.nodes()) {
             if (core.voters.contains(node)) {
-                node.confirmedSentMs = Math.max(node.confirmedSentMs, node.answeredSentMs);
+                node.lease.confirmedSentMs = Math.max(node.lease.confirmedSentMs, node.lease.answeredSentMs);
             }
         }
         epochServed = core.table.currentEpoch();
@@ -300,8 +300,8 @@ public final class WriteLease {
         int count = 0;
         for (Node node : core.table.nodes()) {
             if (core.voters.contains(node)
-                    && node.shortLease
-                    && node.answeredSentMs + core.config.leaseMs() > core.nowMs) {
+                    && node.header.shortLease()
+                    && node.lease.answeredSentMs + core.config.leaseMs() > core.nowMs) {
                 count++;
             }
         }
@@ -317,7 +317,7 @@ public final class WriteLease {
             }
         }
         for (Node replica : core.myself().replicas) {
-            if (replica.answeredSentMs < contactSinceMs) {
+            if (replica.lease.answeredSentMs < contactSinceMs) {
                 return false;
             }
         }
@@ -329,7 +329,7 @@ public final class WriteLease {
         int count = 0;
         for (Node node : core.table.nodes()) {
             if (core.voters.contains(node) && !node.isMyself()) {
-                times[count++] = answered ? node.answeredSentMs : node.confirmedSentMs;
+                times[count++] = answered ? node.lease.answeredSentMs : node.lease.confirmedSentMs;
             }
         }
         Arrays.sort(times);

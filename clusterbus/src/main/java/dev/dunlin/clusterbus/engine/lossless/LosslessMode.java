@@ -85,7 +85,7 @@ public final class LosslessMode {
         if (named != null
                 && named.isPrimary()
                 && !named.isFailed()
-                && named.recoveringSinceMs == 0
+                && named.header.recoveringSinceMs() == 0
                 && named.configEpoch > myself.head().configEpoch
                 && named.shardId().equals(myself.shardId())) {
             roles.replicate(named, false);
@@ -127,7 +127,7 @@ public final class LosslessMode {
                 terms.changeable() != null
                         || (primary != null
                                 && !primary.isFailed()
-                                && primary.recoveringSinceMs == 0);
+                                && primary.header.recoveringSinceMs() == 0);
         if (isLed || (terms.held() != null && hasKeepers)) {
             return CommandResult.error(
                     "This shard has a working primary, so there is no loss to accept");

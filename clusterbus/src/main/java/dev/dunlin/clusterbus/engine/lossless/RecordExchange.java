@@ -40,7 +40,7 @@ public final class RecordExchange {
         if (message.kind() == KeeperMessage.Kind.REPLY) {
             writer.answered(sender.id(), theirs, message.nonce());
             if (theirs.shard().equals(core.myself().shardId())) {
-                sender.confirmedRecord = theirs;
+                sender.record.confirmedRecord = theirs;
             }
             return;
         }
@@ -74,9 +74,9 @@ public final class RecordExchange {
 
     /// Sends what we store about `shard`. The answer tells us what `node` stores.
     public void tell(@Nullable Node node, ShardId shard) {
-        if (node != null && node.isKeeperCapable) {
+        if (node != null && node.header.isKeeperCapable()) {
             core.outbox.send(
-                    node.outbound,
+                    node.links.outbound(),
                     new KeeperMessage(
                             headers.header(), KeeperMessage.Kind.STORE, core.records.of(shard), 0));
         }
@@ -84,7 +84,7 @@ public final class RecordExchange {
 
     /// {@return whether `node` has confirmed that it stores `record`}
     static boolean stores(Node node, ShardRecord record) {
-        return node.confirmedRecord != null && record.equals(node.confirmedRecord.record());
+        return node.record.confirmedRecord != null && record.equals(node.record.confirmedRecord.record());
     }
 
     /// Does what is due. Called at the end of every step of the engine.
@@ -117,7 +117,7 @@ public final class RecordExchange {
             Node primary = node.primary;
             if (primary != null
                     && primary.isFailed()
-                    && !node.isInSync
+                    && !node.header.isInSync()
                     && core.records.losslessOf(primary) != null) {
                 tell(node, primary.shardId());
             }
@@ -126,14 +126,14 @@ public final class RecordExchange {
 
     private void announce(KeptRecord kept, ShardRecord record, boolean repeat) {
         for (Node node : core.table.nodes()) {
-            KeptRecord theirs = node.confirmedRecord;
+            KeptRecord theirs = node.record.confirmedRecord;
             boolean knows =
                     theirs != null && stores(node, record) && (theirs.written() || !kept.written());
             // A primary without a term keeps asking the keepers, because it may be in a newer
             // record.
             boolean mayKnowMore = repeat && core.recovering && record.hasKeeper(node.id());
-            if ((!knows || mayKnowMore) && (repeat || !kept.equals(node.sentRecord))) {
-                node.sentRecord = kept;
+            if ((!knows || mayKnowMore) && (repeat || !kept.equals(node.record.sentRecord))) {
+                node.record.sentRecord = kept;
                 tell(node, kept.shard());
             }
         }

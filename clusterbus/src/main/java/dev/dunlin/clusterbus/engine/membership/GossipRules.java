@@ -79,12 +79,12 @@ public final class GossipRules {
                 && down
                 && !entry.flags().isFailed()
                 && node.isFailed()
-                && core.nowMs - node.failedAtMs > core.config.heartbeatIntervalMs()) {
+                && core.nowMs - node.failure.failedAtMs() > core.config.heartbeatIntervalMs()) {
             // It has missed the FAIL message, and random gossip would hardly ever bring it enough
             // reports.
-            sender.missedFailures.add(node);
+            sender.gossip.missedFailures.add(node);
         }
-        if (!down && node.pingSentMs == 0 && failures.reports(node) == 0) {
+        if (!down && node.pings.pingSentMs() == 0 && failures.reports(node) == 0) {
             adoptPongTime(node, entry.pongReceivedSeconds() * 1000);
         }
         NodeAddress address = Membership.addressOf(entry);
@@ -101,8 +101,8 @@ public final class GossipRules {
 
     /// Another node got a PONG more recently than we did, which saves us a ping.
     private void adoptPongTime(Node node, long pongMs) {
-        if (pongMs > node.pongReceivedMs && pongMs <= core.nowMs + CLOCK_SKEW_MS_MAX) {
-            node.pongReceivedMs = pongMs;
+        if (pongMs <= core.nowMs + CLOCK_SKEW_MS_MAX) {
+            node.pings.answeredOthers(pongMs);
         }
     }
 
@@ -113,41 +113,41 @@ public final class GossipRules {
     /// If we took that to mean that it has no names, every node would forget the names of all
     /// others whenever it restarts.
     public void extensions(Node sender, Gossip gossip, boolean couldAnnounce) {
-        sender.history = null;
+        sender.details.history = null;
         // A Dunlin node sends no extensions until it has heard from us.
-        if (!sender.isKeeperCapable || !gossip.extensions().isEmpty()) {
-            sender.announcedMs = core.nowMs;
+        if (!sender.header.isKeeperCapable || !gossip.extensions().isEmpty()) {
+            sender.details.announcedMs = core.nowMs;
         }
         if (couldAnnounce && gossip.extensions().isEmpty()) {
             return;
         }
         ConfigurationStamp configuration =
-                sender.isKeeperCapable ? ConfigurationStamp.UNANNOUNCED : null;
+                sender.header.isKeeperCapable ? ConfigurationStamp.UNANNOUNCED : null;
         String hostname = null;
         String nodename = null;
         InternalSecret secret = null;
         ClientEndpoints endpoints = ClientEndpoints.NONE;
-        sender.location = Location.UNKNOWN;
+        sender.details.location = Location.UNKNOWN;
         for (PingExtension extension : gossip.extensions()) {
             switch (extension) {
                 case HostnameExt(String name) -> hostname = name;
                 case HumanNodenameExt(String name) -> nodename = name;
                 case ShardIdExt(ShardId shardId) -> adoptShardId(sender, shardId);
                 case InternalSecretExt(InternalSecret announced) -> secret = announced;
-                case HistoryExt history -> sender.history = history;
-                case LocationExt(Location location) -> sender.location = location;
+                case HistoryExt history -> sender.details.history = history;
+                case LocationExt(Location location) -> sender.details.location = location;
                 case EndpointsExt(ClientEndpoints announced) -> endpoints = announced;
                 case ConfigurationExt(ConfigurationStamp stamp) -> configuration = stamp;
                 case ForgottenNodeExt forgotten -> forgotten(sender, forgotten);
             }
         }
         names(sender, hostname, nodename);
-        if (!Objects.equals(sender.internalSecret, secret)
-                || !sender.endpoints.equals(endpoints)
-                || !Objects.equals(sender.configuration, configuration)) {
-            sender.configuration = configuration;
-            sender.internalSecret = secret;
-            sender.endpoints = endpoints;
+        if (!Objects.equals(sender.details.internalSecret, secret)
+                || !sender.details.endpoints.equals(endpoints)
+                || !Objects.equals(sender.details.configuration, configuration)) {
+            sender.details.configuration = configuration;
+            sender.details.internalSecret = secret;
+            sender.details.endpoints = endpoints;
             sender.touch();
             core.outbox.changed();
         }
@@ -160,8 +160,8 @@ public final class GossipRules {
             sender.touch();
             core.outbox.save();
         }
-        if (!Objects.equals(sender.humanNodename, nodename)) {
-            sender.humanNodename = nodename;
+        if (!Objects.equals(sender.details.humanNodename, nodename)) {
+            sender.details.humanNodename = nodename;
             sender.touch();
             core.outbox.save();
         }

@@ -66,7 +66,7 @@ public final class Heartbeats {
 
     /// Sends a PING, or a MEET if the node has yet to admit us, on our own link to it.
     public void ping(Node node) {
-        Link link = node.outbound;
+        Link link = node.links.outbound;
         if (link == null || !link.open || core.outbox.muted()) {
             return;
         }
@@ -75,8 +75,7 @@ public final class Heartbeats {
         core.outbox.send(
                 link,
                 meet ? new Meet(headers.header(), gossip) : new Ping(headers.header(), gossip));
-        node.lastPingMs = core.nowMs;
-        node.pingSentMs = core.nowMs;
+        node.pings.sent(core.nowMs);
         if (link.pingsInFlight.size() < Link.PINGS_IN_FLIGHT_MAX) {
             link.pingsInFlight.add(core.nowMs);
         }
@@ -119,7 +118,7 @@ public final class Heartbeats {
     /// Sends a PONG without having been asked, to tell a node our current view. It does not answer.
     public void announce(Node node) {
         if (node.linked()) {
-            core.outbox.send(node.outbound, new Pong(headers.header(), gossip(node, false)));
+            core.outbox.send(node.links.outbound, new Pong(headers.header(), gossip(node, false)));
         }
     }
 
@@ -142,7 +141,7 @@ public final class Heartbeats {
     }
 
     private boolean needsIntroduction(Node node) {
-        return node.metByUs && core.nowMs < node.newUntilMs;
+        return node.gossip.metByUs && core.nowMs < node.gossip.newUntilMs;
     }
 
     /// Pings every other node that has a vote, even if an earlier ping is still unanswered.
@@ -156,14 +155,14 @@ public final class Heartbeats {
 
     private Gossip gossip(@Nullable Node receiver, boolean receiverFailed) {
         var chosen = new TreeSet<Node>();
-        long sinceFull = receiver == null ? Long.MAX_VALUE : core.nowMs - receiver.fullGossipSentMs;
+        long sinceFull = receiver == null ? Long.MAX_VALUE : core.nowMs - receiver.gossip.fullGossipSentMs;
         if (sinceFull >= core.config.nodeTimeoutMs() / 2) {
             pickRandom(chosen, receiver);
             if (receiver != null) {
-                receiver.fullGossipSentMs = core.nowMs;
+                receiver.gossip.fullGossipSentMs = core.nowMs;
             }
         }
-        if (receiver != null && core.nowMs < receiver.newUntilMs) {
+        if (receiver != null && core.nowMs < receiver.gossip.newUntilMs) {
             pickMany(chosen, receiver);
         }
         for (Node node : news()) {
@@ -171,10 +170,10 @@ public final class Heartbeats {
                 chosen.add(node);
             }
         }
-        if (receiver != null && !receiver.missedFailures.isEmpty()) {
-            receiver.missedFailures.removeIf(node -> !core.table.contains(node));
-            chosen.addAll(receiver.missedFailures);
-            receiver.missedFailures.clear();
+        if (receiver != null && !receiver.gossip.missedFailures.isEmpty()) {
+            receiver.gossip.missedFailures.removeIf(node -> !core.table.contains(node));
+            chosen.addAll(receiver.gossip.missedFailures);
+            receiver.gossip.missedFailures.clear();
         }
         var entries = new ArrayList<GossipEntry>(chosen.size() + 1);
         for (Node node : chosen) {
@@ -203,8 +202,8 @@ public final class Heartbeats {
         }
         return node.isSuspected()
                 || needsIntroduction(node)
-                || (node.recoveredAtMs != 0
-                        && core.nowMs - node.recoveredAtMs < core.config.nodeTimeoutMs());
+                || (node.failure.recoveredAtMs() != 0
+                        && core.nowMs - node.failure.recoveredAtMs() < core.config.nodeTimeoutMs());
     }
 
     private void pickMany(SortedSet<Node> chosen, Node receiver) {
@@ -224,7 +223,7 @@ public final class Heartbeats {
         List<Node> nodes = core.table.nodes();
         int fresh = nodes.size() - 2;
         int wanted =
-                core.isLarge() && receiver != null && receiver.shortLease
+                core.isLarge() && receiver != null && receiver.header.shortLease
                         ? 1
                         : Math.min(fresh, Math.max(ENTRIES_MIN, nodes.size() / 10));
         for (int pick = 0;
@@ -238,7 +237,7 @@ public final class Heartbeats {
             // missed its FAIL message needs our reports, or no replica would ever replace it.
             if (node.has(NodeFlags.HANDSHAKE)
                     || (node.slotCount() == 0
-                            && (node.outbound == null || node.has(NodeFlags.NOADDR)))) {
+                            && (node.links.outbound == null || node.has(NodeFlags.NOADDR)))) {
                 fresh--;
                 continue;
             }
@@ -250,8 +249,8 @@ public final class Heartbeats {
         NodeAddress address = node.address;
         return new GossipEntry(
                 node.id(),
-                node.pingSentMs / 1000,
-                node.pongReceivedMs / 1000,
+                node.pings.pingSentMs() / 1000,
+                node.pings.pongReceivedMs() / 1000,
                 address.ip(),
                 address.port(),
                 address.secondaryPort(),
@@ -271,25 +270,25 @@ public final class Heartbeats {
         if (hostname != null) {
             extensions.add(new HostnameExt(hostname));
         }
-        if (myself.humanNodename != null) {
-            extensions.add(new HumanNodenameExt(myself.humanNodename));
+        if (myself.details.humanNodename != null) {
+            extensions.add(new HumanNodenameExt(myself.details.humanNodename));
         }
         extensions.addAll(blacklist.extensions(core.nowMs));
         extensions.add(new ShardIdExt(myself.shardId()));
         // Redis logs a warning for each extension that it does not know.
-        if (myself.isReplica() && receiver.shortLease && receiver.head() == myself.head()) {
+        if (myself.isReplica() && receiver.header.shortLease && receiver.head() == myself.head()) {
             extensions.add(
                     new HistoryExt(
                             core.position().epoch(), core.status.link() == HostStatus.Link.UP));
         }
-        if (receiver.isKeeperCapable && !myself.location.equals(Location.UNKNOWN)) {
-            extensions.add(new LocationExt(myself.location));
+        if (receiver.header.isKeeperCapable && !myself.details.location.equals(Location.UNKNOWN)) {
+            extensions.add(new LocationExt(myself.details.location));
         }
-        if (receiver.isKeeperCapable && !myself.endpoints.equals(ClientEndpoints.NONE)) {
-            extensions.add(new EndpointsExt(myself.endpoints));
+        if (receiver.header.isKeeperCapable && !myself.details.endpoints.equals(ClientEndpoints.NONE)) {
+            extensions.add(new EndpointsExt(myself.details.endpoints));
         }
-        if (receiver.isKeeperCapable && myself.configuration != null) {
-            extensions.add(new ConfigurationExt(myself.configuration));
+        if (receiver.header.isKeeperCapable && myself.details.configuration != null) {
+            extensions.add(new ConfigurationExt(myself.details.configuration));
         }
         return extensions;
     }

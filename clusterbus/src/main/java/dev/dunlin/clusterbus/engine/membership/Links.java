@@ -33,23 +33,21 @@ public final class Links {
 
     /// Opens our link to a node that has none.
     void connect(Node node) {
-        if (node.outbound != null
+        if (node.links.outbound != null
                 || node.has(NodeFlags.MYSELF | NodeFlags.NOADDR)
                 || node.address.busPort() == 0) {
             return;
         }
-        if (core.nowMs - node.lastConnectMs < reconnectIntervalMs(node)) {
+        if (core.nowMs - node.links.lastConnectMs < reconnectIntervalMs(node)) {
             return;
         }
-        node.lastConnectMs = core.nowMs;
+        node.links.lastConnectMs = core.nowMs;
         // A ping that cannot even be sent counts as outstanding,
         // or we would never notice that the node is dead.
-        if (node.pingSentMs == 0) {
-            node.pingSentMs = core.nowMs;
-        }
+        node.pings.unansweredSince(core.nowMs);
         String ip = node.dialIp();
         if (ip != null) {
-            node.outbound = open(node, ip);
+            node.links.outbound = open(node, ip);
         }
     }
 
@@ -64,18 +62,18 @@ public final class Links {
     void tryAt(Node node, String ip) {
         Link link = open(node, ip);
         link.trial = true;
-        node.trial = link;
+        node.links.trial = link;
     }
 
     /// The node was found at the other end of `trial`, which replaces our link to it.
     void adopt(Node node, Link trial) {
-        if (node.outbound != null) {
-            disconnect(node.outbound);
+        if (node.links.outbound != null) {
+            disconnect(node.links.outbound);
         }
         trial.trial = false;
-        node.trial = null;
-        node.outbound = trial;
-        node.refusedConnects = 0;
+        node.links.trial = null;
+        node.links.outbound = trial;
+        node.links.refusedConnects = 0;
         node.touch();
         core.detailChanged();
     }
@@ -103,12 +101,12 @@ public final class Links {
             heartbeats.pingOn(link, node);
             return;
         }
-        node.refusedConnects = 0;
-        node.confirmedRecord = null;
-        long outstandingMs = node.pingSentMs;
+        node.links.refusedConnects = 0;
+        node.record.reconnected();
+        long outstandingMs = node.pings.pingSentMs();
         heartbeats.ping(node);
         if (outstandingMs != 0) {
-            node.pingSentMs = outstandingMs;
+            node.pings.unansweredSince(outstandingMs);
         }
         core.detailChanged();
         node.touch();
@@ -125,10 +123,10 @@ public final class Links {
             return;
         }
         if (refused) {
-            node.refusedConnects++;
-            node.lastRefusedMs = core.nowMs;
+            node.links.refusedConnects++;
+            node.links.lastRefusedMs = core.nowMs;
         } else {
-            node.refusedConnects = 0;
+            node.links.refusedConnects = 0;
         }
     }
 
@@ -141,7 +139,7 @@ public final class Links {
         if (link.trial) {
             return;
         }
-        link.node.linksEndedByPeer = byPeer;
+        link.node.links.linksEndedByPeer = byPeer;
         core.detailChanged();
     }
 
@@ -152,31 +150,31 @@ public final class Links {
             return;
         }
         detach(link);
-        Link older = node.inbound;
+        Link older = node.links.inbound;
         if (older != null && older != link) {
             disconnect(older);
         }
         link.node = node;
-        node.inbound = link;
+        node.links.inbound = link;
         node.touch();
     }
 
     /// Closes our own link; the next tick opens a new one.
     public void dropOutbound(Node node) {
-        if (node.outbound != null) {
-            disconnect(node.outbound);
-            node.lastConnectMs = 0;
+        if (node.links.outbound != null) {
+            disconnect(node.links.outbound);
+            node.links.lastConnectMs = 0;
         }
     }
 
     /// Closes all links to the node.
     void drop(Node node) {
         dropOutbound(node);
-        if (node.trial != null) {
-            disconnect(node.trial);
+        if (node.links.trial != null) {
+            disconnect(node.links.trial);
         }
-        if (node.inbound != null) {
-            disconnect(node.inbound);
+        if (node.links.inbound != null) {
+            disconnect(node.links.inbound);
         }
     }
 
@@ -184,7 +182,7 @@ public final class Links {
         byId.remove(link.id);
         detach(link);
         if (link.node != null && !link.trial) {
-            link.node.linksEndedByPeer = false;
+            link.node.links.linksEndedByPeer = false;
         }
         core.outbox.disconnect(link.id);
         core.detailChanged();
@@ -195,14 +193,14 @@ public final class Links {
         if (node == null) {
             return;
         }
-        if (node.outbound == link) {
-            node.outbound = null;
+        if (node.links.outbound == link) {
+            node.links.outbound = null;
         }
-        if (node.inbound == link) {
-            node.inbound = null;
+        if (node.links.inbound == link) {
+            node.links.inbound = null;
         }
-        if (node.trial == link) {
-            node.trial = null;
+        if (node.links.trial == link) {
+            node.links.trial = null;
         }
         node.touch();
     }

@@ -49,14 +49,14 @@ public final class Lookups {
 
     public void tick() {
         for (Node node : core.table.nodes()) {
-            Link trial = node.trial;
+            Link trial = node.links.trial;
             if (trial != null && core.nowMs - trial.createdMs >= intervalMs()) {
                 links.disconnect(trial);
             }
             String name = pending < PENDING_MAX && isDue(node) ? node.lookupName() : null;
             if (name != null) {
-                node.lookupPending = true;
-                node.lookedUpMs = core.nowMs;
+                node.lookup.lookupPending = true;
+                node.lookup.lookedUpMs = core.nowMs;
                 pending++;
                 core.outbox.lookUp(new Effect.LookUp(node.id(), name));
             }
@@ -70,10 +70,10 @@ public final class Lookups {
 
     private boolean isDue(Node node) {
         if (node.isMyself()
-                || node.lookupPending
-                || node.trial != null
+                || node.lookup.lookupPending
+                || node.links.trial != null
                 || node.address.busPort() == 0
-                || (node.lookedUpMs != 0 && core.nowMs - node.lookedUpMs < intervalMs())) {
+                || (node.lookup.lookedUpMs != 0 && core.nowMs - node.lookup.lookedUpMs < intervalMs())) {
             return false;
         }
         // A node with an open link has an address.
@@ -81,9 +81,9 @@ public final class Lookups {
             return true;
         }
         // A ping counts as outstanding even while there is no link.
-        long unansweredMs = node.pingSentMs == 0 ? 0 : core.nowMs - node.pingSentMs;
+        long unansweredMs = node.pings.pingSentMs() == 0 ? 0 : core.nowMs - node.pings.pingSentMs();
         return node.linked()
-                ? unansweredMs >= intervalMs() && core.nowMs - node.dataReceivedMs >= intervalMs()
+                ? unansweredMs >= intervalMs() && core.nowMs - node.pings.dataReceivedMs() >= intervalMs()
                 : unansweredMs >= Math.min(UNANSWERED_MS_MAX, intervalMs());
     }
 
@@ -94,15 +94,15 @@ public final class Lookups {
         if (node == null) {
             return;
         }
-        node.lookupPending = false;
-        if (!answer.name().equals(node.lookupName()) || node.trial != null) {
+        node.lookup.lookupPending = false;
+        if (!answer.name().equals(node.lookupName()) || node.links.trial != null) {
             return;
         }
         if (answer.ips().isEmpty()) {
             unresolved(node, answer.name());
             return;
         }
-        node.lookupFailed = false;
+        node.lookup.lookupFailed = false;
         String ip = choose(node, answer.ips());
         if (ip == null) {
             return;
@@ -116,10 +116,10 @@ public final class Lookups {
     }
 
     private void unresolved(Node node, String name) {
-        if (node.lookupFailed) {
+        if (node.lookup.lookupFailed) {
             return;
         }
-        node.lookupFailed = true;
+        node.lookup.lookupFailed = true;
         String text = "name of a node cannot be resolved node=" + node.id() + " name=" + name;
         if (node.dialIp() == null) {
             core.warn(text + ", so it cannot be connected to");
@@ -139,7 +139,7 @@ public final class Lookups {
                 candidates.add(ip);
             }
         }
-        return candidates.isEmpty() ? null : candidates.get(node.lookups++ % candidates.size());
+        return candidates.isEmpty() ? null : candidates.get(node.lookup.lookups++ % candidates.size());
     }
 
     /// {@return whether another member is known to be at `ip`; a second connection would only make

@@ -88,9 +88,9 @@ public final class Membership {
             return;
         }
         core.table.rename(node, header.sender());
-        node.lookupPending = false;
-        node.newUntilMs = core.nowMs + NEW_MEMBER_MS;
-        node.metByUs = true;
+        node.lookup.lookupPending = false;
+        node.gossip.newUntilMs = core.nowMs + NEW_MEMBER_MS;
+        node.gossip.metByUs = true;
         node.clear(NodeFlags.HANDSHAKE | NodeFlags.MEET | NodeFlags.PRIMARY);
         node.set(header.isPrimary() ? NodeFlags.PRIMARY : NodeFlags.REPLICA);
         core.outbox.save();
@@ -110,8 +110,8 @@ public final class Membership {
     /// Redis keeps switching between the two for ever. A member that has really moved no longer
     /// sends on its old links.
     public boolean isDouble(Node node, Link link, NodeAddress claimed) {
-        Link ours = node.outbound;
-        Link theirs = node.inbound;
+        Link ours = node.links.outbound;
+        Link theirs = node.links.inbound;
         if (!link.id.inbound()
                 || link == theirs
                 || ours == null
@@ -143,7 +143,7 @@ public final class Membership {
         links.dropOutbound(node);
         if (NumericAddress.isName(node.address.ip())) {
             core.info("hostname of a node resolves to another node=" + node.id());
-            node.resolvedIp = null;
+            node.lookup.resolvedIp = null;
             return;
         }
         core.info("node lost its address node=" + node.id());
@@ -155,8 +155,8 @@ public final class Membership {
 
     /// The name that `node` announces in place of an address resolves to `ip`.
     void resolved(Node node, String ip) {
-        node.resolvedIp = ip;
-        node.lastConnectMs = 0;
+        node.lookup.resolvedIp = ip;
+        node.links.lastConnectMs = 0;
         links.connect(node);
         followPrimary(node);
     }
@@ -167,7 +167,7 @@ public final class Membership {
         moved(node, address);
         links.adopt(node, trial);
         if (NumericAddress.isName(address.ip())) {
-            node.resolvedIp = trial.peerIp;
+            node.lookup.resolvedIp = trial.peerIp;
             followPrimary(node);
         }
     }
@@ -208,13 +208,8 @@ public final class Membership {
         }
         Node node = add(entry.node(), flags, addressOf(entry));
         if (node != null) {
-            node.newUntilMs = core.nowMs + NEW_MEMBER_MS;
-            if (node.isFailed()) {
-                node.failedAtMs = core.nowMs;
-            }
-            if (node.has(NodeFlags.PFAIL | NodeFlags.FAIL)) {
-                node.downSinceMs = core.nowMs;
-            }
+            node.gossip.newUntilMs = core.nowMs + NEW_MEMBER_MS;
+            node.failure.startTimers(node, core.nowMs);
             core.outbox.save();
             core.info("node learned from gossip node=" + node.id() + " address=" + node.address);
         }
@@ -231,7 +226,7 @@ public final class Membership {
             return null;
         }
         var node = new Node(id, ShardId.random(core.random), flags, address, core.nowMs);
-        node.dataReceivedMs = core.nowMs;
+        node.pings.heard(core.nowMs);
         core.table.add(node);
         core.outbox.changed();
         links.connect(node);
@@ -251,8 +246,8 @@ public final class Membership {
                         + " to="
                         + address);
         if (!node.address.ip().equals(address.ip())) {
-            node.resolvedIp = null;
-            node.lookedUpMs = 0;
+            node.lookup.resolvedIp = null;
+            node.lookup.lookedUpMs = 0;
         }
         node.address = address;
         node.clear(NodeFlags.NOADDR);

@@ -5,6 +5,7 @@ import dev.dunlin.base.cluster.NodeFlags;
 import dev.dunlin.clusterbus.engine.state.ClusterState;
 import dev.dunlin.clusterbus.engine.state.Core;
 import dev.dunlin.clusterbus.engine.state.Node;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Moves a spare replica to a primary that has lost all of its own (cluster spec, "Replica
@@ -19,6 +20,9 @@ public final class ReplicaMigration {
     private final ClusterState state;
     private final Roles roles;
 
+    /// Since when a primary has had slots and no working replica.
+    private final TreeMap<Node, Long> orphanedSinceMs = new TreeMap<>();
+
     public ReplicaMigration(Core core, ClusterState state, Roles roles) {
         this.core = core;
         this.state = state;
@@ -26,11 +30,10 @@ public final class ReplicaMigration {
     }
 
     public void tick() {
+        orphanedSinceMs.keySet().removeIf(node -> !core.table.contains(node) || !isOrphan(node));
         for (Node node : core.table.nodes()) {
-            if (!isOrphan(node)) {
-                node.orphanedSinceMs = 0;
-            } else if (node.orphanedSinceMs == 0) {
-                node.orphanedSinceMs = core.nowMs;
+            if (isOrphan(node)) {
+                orphanedSinceMs.putIfAbsent(node, core.nowMs);
             }
         }
         Node target = decide();
@@ -70,8 +73,7 @@ public final class ReplicaMigration {
             }
             most = Math.max(most, node.workingReplicas());
             if (orphan == null
-                    && node.orphanedSinceMs != 0
-                    && core.nowMs - node.orphanedSinceMs > ORPHANED_MS_MIN) {
+                    && core.nowMs - orphanedSinceMs.getOrDefault(node, core.nowMs) > ORPHANED_MS_MIN) {
                 orphan = node;
             }
         }

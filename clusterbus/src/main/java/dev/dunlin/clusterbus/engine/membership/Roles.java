@@ -44,7 +44,7 @@ public final class Roles {
         becomePrimary();
         // If we once voted for our own replacement, that vote is settled,
         // or we could not have been elected.
-        myself.settleVote();
+        myself.vote.settle();
         if (record != null && record.lossless()) {
             RecordSlots.inherited(record, failed).forEach(slot -> core.table.bind(slot, myself));
         } else if (failed != null) {

@@ -91,8 +91,8 @@ public final class ClusterState {
     /// for its answer for ever.
     private boolean ignoresUs(Node node) {
         return !node.isMyself()
-                && node.pingSentMs != 0
-                && core.nowMs - node.pingSentMs > 2 * core.config.nodeTimeoutMs();
+                && node.pings.pingSentMs() != 0
+                && core.nowMs - node.pings.pingSentMs() > 2 * core.config.nodeTimeoutMs();
     }
 
     private long rejoinDelayMs() {
@@ -111,7 +111,7 @@ public final class ClusterState {
                 continue;
             }
             assigned += slots;
-            core.othersRecover |= node.recoveringSinceMs != 0;
+            core.othersRecover |= node.header.recoveringSinceMs() != 0;
             if (node.isFailed() || cannotServe(node)) {
                 fail += slots;
             } else if (node.isSuspected()) {
@@ -127,8 +127,8 @@ public final class ClusterState {
     /// {@return whether a primary that has not failed is still unusable for clients}
     private boolean cannotServe(Node node) {
         return node.has(NodeFlags.NOADDR)
-                || (node.recoveringSinceMs != 0
-                        && core.nowMs - node.recoveringSinceMs > core.config.nodeTimeoutMs());
+                || (node.header.recoveringSinceMs() != 0
+                        && core.nowMs - node.header.recoveringSinceMs() > core.config.nodeTimeoutMs());
     }
 
     private void publish(ClusterHealth next) {

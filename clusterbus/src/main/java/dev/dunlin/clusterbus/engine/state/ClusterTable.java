@@ -143,7 +143,7 @@ public final class ClusterTable {
         migrating.values().removeIf(target -> target == node);
         importing.values().removeIf(source -> source == node);
         for (Node other : ordered) {
-            if (other.failureReports.remove(node.id()) != null) {
+            if (other.failure.forgetReportOf(node.id())) {
                 other.touch();
             }
         }
@@ -334,7 +334,7 @@ public final class ClusterTable {
             return false;
         }
         // Its own replicas accept the claim, so that none is elected without the slot.
-        boolean restarted = claimant.recoveringSinceMs != 0 && !sameShard(myself, claimant);
+        boolean restarted = claimant.header.recoveringSinceMs() != 0 && !sameShard(myself, claimant);
         return (restarted && !sameShard(owner, claimant) && !owner.isFailed())
                 || isReplaced(claimant);
     }

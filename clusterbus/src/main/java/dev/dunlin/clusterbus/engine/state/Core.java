@@ -134,10 +134,10 @@ public final class Core {
     /// {@return whether we have voted for a replica of `primary` that may have won without our
     /// knowing}
     public boolean mayBeReplaced(Node primary) {
-        if (primary.votedFor == null || nowMs >= primary.voteMayWinUntilMs) {
+        if (primary.vote.votedFor() == null || nowMs >= primary.vote.voteMayWinUntilMs()) {
             return false;
         }
-        Node candidate = table.find(primary.votedFor);
+        Node candidate = table.find(primary.vote.votedFor());
         return candidate != null && candidate.isReplica();
     }
 
@@ -146,8 +146,8 @@ public final class Core {
     public long epochToBeat(Node owner, Node claimant) {
         boolean contested =
                 mayBeReplaced(owner)
-                        && !claimant.id().equals(owner.votedFor)
+                        && !claimant.id().equals(owner.vote.votedFor())
                         && !ClusterTable.sameShard(owner, claimant);
-        return contested ? Math.max(owner.configEpoch, owner.votedEpoch) : owner.configEpoch;
+        return contested ? Math.max(owner.configEpoch, owner.vote.votedEpoch()) : owner.configEpoch;
     }
 }

@@ -115,7 +115,7 @@ public final class Outbox {
     public void broadcast(ClusterTable table, BusMessage message) {
         for (Node node : table.nodes()) {
             if (!node.has(NodeFlags.MYSELF | NodeFlags.HANDSHAKE)) {
-                send(node.outbound, message);
+                send(node.links.outbound(), message);
             }
         }
     }

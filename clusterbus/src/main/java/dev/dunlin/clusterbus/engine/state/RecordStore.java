@@ -101,7 +101,7 @@ public final class RecordStore {
 
     /// {@return whether another node is of a lossless shard} Its header shows that before its record has arrived.
     public boolean isLossless(Node node) {
-        return node.isInSync || losslessOf(node) != null;
+        return node.header.isInSync() || losslessOf(node) != null;
     }
 
     /// {@return a record that needs `node` as a member or a keeper, or null}

@@ -19,8 +19,8 @@ public final class Voters {
 
     public VoterSet set() {
         Node primary = core.myself().primary;
-        if (primary != null && primary.voterSet != null) {
-            return primary.voterSet;
+        if (primary != null && primary.header.voterSet() != null) {
+            return primary.header.voterSet();
         }
         return core.config.voterSet();
     }

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.engine.failover;
+
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.clusterbus.engine.state.Node;
+import java.util.TreeMap;
+
+/// What [FailureDetection] has decided about one node, and what others report about it.
+public final class PeerFailure {
+    long failedAtMs;
+
+    /// Since when it has been PFAIL or FAIL for us without a break, 0 if it is not.
+    long downSinceMs;
+
+    /// When we last cleared its PFAIL or FAIL.
+    long recoveredAtMs;
+
+    /// When it last declared itself failed.
+    long declaredFailedMs;
+
+    /// Failure reports of other primaries, by reporter, with the time of the last report.
+    final TreeMap<NodeId, Long> failureReports = new TreeMap<>();
+
+    /// For a node that enters the table as suspected or failed.
+    public void startTimers(Node node, long nowMs) {
+        if (node.isFailed()) {
+            failedAtMs = nowMs;
+        }
+        if (node.isFailed() || node.isSuspected()) {
+            downSinceMs = nowMs;
+        }
+    }
+
+    public void declared(long nowMs) {
+        declaredFailedMs = nowMs;
+    }
+
+    public int reportCount() {
+        return failureReports.size();
+    }
+
+    /// {@return whether there was one}
+    public boolean forgetReportOf(NodeId reporter) {
+        return failureReports.remove(reporter) != null;
+    }
+
+    public long failedAtMs() {
+        return failedAtMs;
+    }
+
+    public long recoveredAtMs() {
+        return recoveredAtMs;
+    }
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.engine.failover;
+
+/// The pings to one node, and when it was last heard. [FailureDetection] judges by them.
+public final class PeerPings {
+    /// When we sent the ping that is still unanswered, 0 when there is none. Kept across
+    /// reconnects.
+    long pingSentMs;
+    long pongReceivedMs;
+
+    /// When its last message of any kind arrived.
+    long dataReceivedMs;
+
+    /// When we last sent it a PING.
+    long lastPingMs;
+
+    /// When it last answered a ping of ours, 0 if it has not since we started.
+    long answeredMs;
+
+    public void sent(long nowMs) {
+        lastPingMs = nowMs;
+        pingSentMs = nowMs;
+    }
+
+    /// A ping has been unanswered since then, unless an earlier one has.
+    public void unansweredSince(long sinceMs) {
+        pingSentMs = pingSentMs == 0 ? sinceMs : Math.min(pingSentMs, sinceMs);
+    }
+
+    /// A message of any kind has arrived.
+    public void heard(long nowMs) {
+        dataReceivedMs = nowMs;
+    }
+
+    /// A PONG has arrived on our own link.
+    public void answered(long nowMs) {
+        answeredMs = nowMs;
+        pongReceivedMs = nowMs;
+        dataReceivedMs = nowMs;
+        pingSentMs = 0;
+    }
+
+    /// Gossip or nodes.conf tells of a PONG.
+    public void answeredOthers(long pongMs) {
+        pongReceivedMs = Math.max(pongReceivedMs, pongMs);
+    }
+
+    public long pingSentMs() {
+        return pingSentMs;
+    }
+
+    public long pongReceivedMs() {
+        return pongReceivedMs;
+    }
+
+    public long dataReceivedMs() {
+        return dataReceivedMs;
+    }
+
+    public long answeredMs() {
+        return answeredMs;
+    }
+}

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.engine.lossless;
+
+import dev.dunlin.clusterbus.model.KeptRecord;
+import org.jspecify.annotations.Nullable;
+
+/// How far [RecordExchange] has brought one node.
+public final class PeerRecord {
+    /// What we last sent it about the record of our shard, and what it has answered since we connected.
+    @Nullable KeptRecord sentRecord;
+    @Nullable KeptRecord confirmedRecord;
+
+    public void reconnected() {
+        confirmedRecord = null;
+    }
+}

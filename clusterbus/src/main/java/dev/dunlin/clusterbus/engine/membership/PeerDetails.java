@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.clusterbus.engine.membership;
+
+import dev.dunlin.base.config.ConfigurationStamp;
+import dev.dunlin.clusterbus.engine.EngineConfig;
+import dev.dunlin.clusterbus.model.ClientEndpoints;
+import dev.dunlin.clusterbus.model.InternalSecret;
+import dev.dunlin.clusterbus.model.Location;
+import dev.dunlin.clusterbus.wire.ext.HistoryExt;
+import org.jspecify.annotations.Nullable;
+
+/// What the extensions of its heartbeats say about one node; see [GossipRules]. For this node, what it announces.
+public final class PeerDetails {
+    @Nullable String humanNodename;
+
+    /// What a Redis 8 node has announced last; never saved.
+    @Nullable InternalSecret internalSecret;
+
+    /// What its last heartbeat said about that offset; null unless it is a Dunlin replica of our
+    /// shard.
+    @Nullable HistoryExt history;
+
+    /// What its last heartbeat said about its zone and machine. It is not stored.
+    Location location = Location.UNKNOWN;
+
+    /// What its last heartbeat said about its further ports. It is not stored.
+    ClientEndpoints endpoints = ClientEndpoints.NONE;
+
+    /// What its last heartbeat said about its stored configuration, and when. They are not stored.
+    @Nullable ConfigurationStamp configuration;
+    long announcedMs;
+
+    public void name(@Nullable String name) {
+        humanNodename = name;
+    }
+
+    /// Only for this node.
+    public void configured(EngineConfig config) {
+        location = config.location();
+        endpoints = config.endpoints();
+    }
+
+    /// Only for this node.
+    public void stored(@Nullable ConfigurationStamp stamp) {
+        configuration = stamp;
+    }
+
+    public @Nullable String humanNodename() {
+        return humanNodename;
+    }
+
+    public @Nullable InternalSecret internalSecret() {
+        return internalSecret;
+    }
+
+    public @Nullable HistoryExt history() {
+        return history;
+    }
+
+    public Location location() {
+        return location;
+    }
+
+    public ClientEndpoints endpoints() {
+        return endpoints;
+    }
+
+    public @Nullable ConfigurationStamp configuration() {
+        return configuration;
+    }
+
+    public long announcedMs() {
+        return announcedMs;
+    }
+}
