@@ -56,7 +56,7 @@ public final class SlotHandOver {
         }
         beganMs = steadyMs;
         rules.begin(replication.log().offset(), steadyMs, deadlineMs);
-        replication.requestAcks();
+        replication.asPrimary().requestAcks();
         replication.endOfTurn();
         return true;
     }
@@ -67,7 +67,7 @@ public final class SlotHandOver {
         if (member == null || !rules.isUnderWay()) {
             return End.KEPT;
         }
-        return switch (rules.next(member.view(), replication.acks().connections(), steadyMs)) {
+        return switch (rules.next(member.view(), replication.asPrimary().acks().connections(), steadyMs)) {
             case HandOver.Step.Wait _ -> End.UNDER_WAY;
             case HandOver.Step.Ask(NodeView replica) -> {
                 ask(replica);

@@ -45,7 +45,7 @@ public interface NodeServices {
 
     /// {@return the format with field TTLs that the connected replicas read, if any names one}
     default Optional<DataFormat> formatOfReplicas() {
-        return replication().formatOfReplicas();
+        return replication().asPrimary().formatOfReplicas();
     }
 
     /// {@return this node's part in lossless mode}

@@ -104,11 +104,11 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
         boolean wasCommitting = isCommitting();
         view = next;
         if (next.record() != null) {
-            replication.keepBacklog(true);
+            replication.asPrimary().keepBacklog(true);
         }
         incarnation.isNeeded(next.record() != null);
         apply(wasCommitting);
-        replication.inSyncChanged();
+        replication.asReplica().inSyncChanged();
     }
 
     /// This node has a new incarnation, or may acknowledge more.
@@ -138,7 +138,7 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
             formerCommitted = committed;
             messages.clear();
             steps.clear();
-            replication.closeFeeds();
+            replication.asPrimary().closeFeeds();
             host.termLost();
         }
         if (!isCommitting()) {
@@ -221,7 +221,7 @@ public final class InSyncMember implements InSyncPolicy, CommitProgress {
         }
         if (tracker.leadership() == null) {
             holdsWrites = false;
-            replication.acknowledgeIfDue();
+            replication.asReplica().acknowledgeIfDue();
             return;
         }
         tracker.acknowledgedHere(incarnation.acknowledgedOffset());

@@ -170,7 +170,7 @@ public final class Incarnation {
     }
 
     private boolean hasHistory() {
-        return (!replication.isReplica() || replication.hasData())
+        return (!replication.isReplica() || replication.asReplica().hasData())
                 && !replication.historyId().equals(ReplicationId.NONE);
     }
 

@@ -93,7 +93,7 @@ public record Reading(
             long offset = replication.log().offset();
             long lagBytes = 0;
             long silentMs = 0;
-            for (ReplicaProgress replica : replication.acks().connections()) {
+            for (ReplicaProgress replica : replication.asPrimary().acks().connections()) {
                 if (replica.state() == ReplicaState.ONLINE && replica.ackOffset() > 0) {
                     lagBytes = Math.max(lagBytes, offset - replica.ackOffset());
                     silentMs = Math.max(silentMs, replica.lagMs(steadyMs));
@@ -101,12 +101,12 @@ public record Reading(
             }
             return new Links(
                     replication.isReplica(),
-                    replication.linkState(),
+                    replication.asReplica().linkState(),
                     offset,
-                    replication.acks().connections().size(),
+                    replication.asPrimary().acks().connections().size(),
                     lagBytes,
                     silentMs,
-                    replication.syncStatus(),
+                    replication.asReplica().syncStatus(),
                     replication.stats().divergences(),
                     replication.stats().olderPrimaries());
         }

@@ -478,7 +478,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
 
     private void progressed() {
         loop.turn();
-        replication.checkWaits();
+        replication.asPrimary().checkWaits();
         watchWrites();
         onProgress.run();
     }
@@ -489,7 +489,7 @@ public final class AppendOnlyFile implements AppendOnly, DiskProgress {
         boolean hold = holdsWrites() || refusal() != null;
         if (hold != heldWrites) {
             heldWrites = hold;
-            replication.throttle(hold);
+            replication.asReplica().throttle(hold);
         }
     }
 

@@ -8,7 +8,7 @@ package dev.dunlin.node.replication;
 ///
 /// Thread: the node's loop.
 final class DataAge {
-    private long downSinceMs = Replication.NEVER_UP;
+    private long downSinceMs = ReplicaRole.NEVER_UP;
     private boolean complete = true;
 
     /// A link that carried the command stream is lost.
@@ -18,13 +18,13 @@ final class DataAge {
 
     /// The data may have changes that no other node has, because this one is, or was, a primary itself.
     void unrelated() {
-        downSinceMs = Replication.NEVER_UP;
+        downSinceMs = ReplicaRole.NEVER_UP;
         complete = true;
     }
 
     /// The data is deleted, to make room for that of the primary, or it is of no use because it is that of another shard.
     void dataGone() {
-        downSinceMs = Replication.NEVER_UP;
+        downSinceMs = ReplicaRole.NEVER_UP;
         complete = false;
     }
 
@@ -34,7 +34,7 @@ final class DataAge {
         complete = true;
     }
 
-    /// {@return when a primary was last heard from, or [Replication#NEVER_UP]; without meaning while the link is up}
+    /// {@return when a primary was last heard from, or [ReplicaRole#NEVER_UP]; without meaning while the link is up}
     long downSinceMs() {
         return downSinceMs;
     }

@@ -255,7 +255,7 @@ final class ReplicaLink extends ChannelInboundHandlerAdapter
                     List.of(
                             ReplicaIdentity.OPTION,
                             identity.toString(),
-                            Replication.MEMBER_OFFSET,
+                            PrimaryRole.MEMBER_OFFSET,
                             Long.toString(memberOffset)));
         }
         send(words);

@@ -44,7 +44,7 @@ public record ReplicationInfo(
     /// Appends the lines that Redis does not have. They come last in the section.
     public static void writeSyncStatus(StringBuilder text, Replication replication) {
         if (replication.isReplica()) {
-            SyncStatus status = replication.syncStatus();
+            SyncStatus status = replication.asReplica().syncStatus();
             field(text, "replica_diverged", flag(status.diverged()));
             field(text, "replica_refusing_primary", flag(status.refusingPrimary()));
             field(text, "master_sync_failures", status.failures());
@@ -52,8 +52,8 @@ public record ReplicationInfo(
         }
         field(text, "total_divergences", replication.stats().divergences());
         field(text, "total_older_primaries", replication.stats().olderPrimaries());
-        addresses(text, "replicas_outside_cluster", replication.outsideReplicas());
-        addresses(text, "replicas_refused", replication.refusedReplicas());
+        addresses(text, "replicas_outside_cluster", replication.asPrimary().outsideReplicas());
+        addresses(text, "replicas_refused", replication.asPrimary().refusedReplicas());
     }
 
     private static void addresses(StringBuilder text, String name, List<String> addresses) {
@@ -67,7 +67,7 @@ public record ReplicationInfo(
             Replication replication,
             Replication.Primary address,
             long steadyMs) {
-        LinkState state = replication.linkState();
+        LinkState state = replication.asReplica().linkState();
         boolean up = state == LinkState.CONNECTED;
         boolean syncing = state == LinkState.TRANSFER || state == LinkState.LOADING;
         field(text, "master_host", address.host());
@@ -76,29 +76,29 @@ public record ReplicationInfo(
         field(
                 text,
                 "master_last_io_seconds_ago",
-                up ? seconds(steadyMs - replication.linkHeardMs()) : -1);
+                up ? seconds(steadyMs - replication.asReplica().linkHeardMs()) : -1);
         field(text, "master_sync_in_progress", flag(syncing));
-        field(text, "slave_read_repl_offset", replication.receivedOffset());
+        field(text, "slave_read_repl_offset", replication.asReplica().receivedOffset());
         field(text, "slave_repl_offset", replication.log().offset());
         if (syncing) {
             writeTransfer(text, replication, steadyMs);
         }
         if (!up) {
-            long sinceMs = replication.linkDownSinceMs();
+            long sinceMs = replication.asReplica().linkDownSinceMs();
             field(
                     text,
                     "master_link_down_since_seconds",
-                    sinceMs == Replication.NEVER_UP ? -1 : seconds(steadyMs - sinceMs));
+                    sinceMs == ReplicaRole.NEVER_UP ? -1 : seconds(steadyMs - sinceMs));
         }
         // Sentinel never promotes a replica with priority 0.
-        field(text, "slave_priority", replication.isDiverged() ? 0 : priority);
+        field(text, "slave_priority", replication.asReplica().isDiverged() ? 0 : priority);
         field(text, "slave_read_only", flag(readOnly));
         field(text, "replica_announced", flag(announced));
     }
 
     private static void writeTransfer(StringBuilder text, Replication replication, long steadyMs) {
-        long total = Math.max(0, replication.transferTotalBytes());
-        long read = replication.transferReceivedBytes();
+        long total = Math.max(0, replication.asReplica().transferTotalBytes());
+        long read = replication.asReplica().transferReceivedBytes();
         double percent = total == 0 ? 0 : 100.0 * read / total;
         field(text, "master_sync_total_bytes", total);
         field(text, "master_sync_read_bytes", read);
@@ -107,11 +107,11 @@ public record ReplicationInfo(
         field(
                 text,
                 "master_sync_last_io_seconds_ago",
-                seconds(steadyMs - replication.linkHeardMs()));
+                seconds(steadyMs - replication.asReplica().linkHeardMs()));
     }
 
     private void writeReplicas(StringBuilder text, Replication replication, long steadyMs) {
-        ReplicaAcks acks = replication.acks();
+        ReplicaAcks acks = replication.asPrimary().acks();
         field(text, "connected_slaves", acks.connections().size());
         if (lagMaxSeconds > 0) {
             field(text, "min_slaves_good_slaves", acks.countGood(lagMaxSeconds, steadyMs));

@@ -2,7 +2,7 @@
 /// Replication with the protocol of Redis, both as a primary and as a replica.
 ///
 /// Read [ReplicationLog] first, which contains every write once; then [PrimaryFeed], which sends it to a replica; then
-/// [ReplicaLink], which receives it from a primary. [Replication] combines them and is what the rest of the node uses;
+/// [ReplicaLink], which receives it from a primary. The rest of the node uses [Replication] and its two roles;
 /// [ReplicationHost] is what they need from the node.
 ///
 /// ```

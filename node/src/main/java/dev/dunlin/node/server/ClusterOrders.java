@@ -20,6 +20,7 @@ import dev.dunlin.node.observe.Promotions;
 import dev.dunlin.node.pubsub.Kind;
 import dev.dunlin.node.pubsub.PubSub;
 import dev.dunlin.node.replication.LinkState;
+import dev.dunlin.node.replication.ReplicaRole;
 import dev.dunlin.node.replication.Replication;
 import dev.dunlin.node.replication.SnapshotCut;
 import dev.dunlin.node.tracking.Tracking;
@@ -110,7 +111,7 @@ final class ClusterOrders implements ClusterMember.Orders {
     HostStatus restore(Optional<SnapshotCut> cut) {
         loop.submit(() -> {
             cut.ifPresent(saved -> replication.restore(saved, false));
-            replication.awaitRole();
+            replication.asPrimary().awaitRole();
             guards.pauseForRecovery(true);
         });
         return cut.map(saved -> HostStatus.primary(saved.offset(), saved.id().stamp()))
@@ -161,7 +162,7 @@ final class ClusterOrders implements ClusterMember.Orders {
             if (keysToReport) {
                 reportKeys(joined);
             }
-            replication.keepBacklog(
+            replication.asPrimary().keepBacklog(
                     joined.view().inSync().record() != null || hasShardPeers(joined.view()));
             joined.report(
                     HostStatus.primary(
@@ -171,24 +172,24 @@ final class ClusterOrders implements ClusterMember.Orders {
         HostStatus.Link link = link();
         joined.report(
                 new HostStatus(
-                        replication.dataOffset(),
+                        replication.asReplica().dataOffset(),
                         following,
                         link,
                         link == HostStatus.Link.UP
-                                ? replication.linkHeardMs()
-                                : replication.linkDownSinceMs(),
+                                ? replication.asReplica().linkHeardMs()
+                                : replication.asReplica().linkDownSinceMs(),
                         !keyspace.moving().slots().isEmpty(),
                         replication.historyId().stamp()));
     }
 
     private HostStatus.Link link() {
-        if (replication.linkState() == LinkState.CONNECTED) {
+        if (replication.asReplica().linkState() == LinkState.CONNECTED) {
             return HostStatus.Link.UP;
         }
-        if (!replication.hasData()) {
+        if (!replication.asReplica().hasData()) {
             return HostStatus.Link.NO_DATA;
         }
-        return replication.linkDownSinceMs() == Replication.NEVER_UP
+        return replication.asReplica().linkDownSinceMs() == ReplicaRole.NEVER_UP
                 ? HostStatus.Link.NEVER_SYNCED
                 : HostStatus.Link.DOWN;
     }
@@ -269,8 +270,8 @@ final class ClusterOrders implements ClusterMember.Orders {
                             former.id(),
                             former.flags().isFailed(),
                             switch (link()) {
-                                case UP -> replication.linkHeardMs();
-                                case DOWN -> replication.linkDownSinceMs();
+                                case UP -> replication.asReplica().linkHeardMs();
+                                case DOWN -> replication.asReplica().linkDownSinceMs();
                                 case NO_DATA, NEVER_SYNCED -> -1;
                             },
                             loop.steadyMs());

@@ -74,7 +74,7 @@ final class NodeDuties {
                         parts.loadProgress.isLoading() || parts.configurationSync.isStuck(),
                         parts.clustered,
                         clusterView(),
-                        parts.replication.linkState()));
+                        parts.replication.asReplica().linkState()));
     }
 
     private @Nullable ClusterView clusterView() {

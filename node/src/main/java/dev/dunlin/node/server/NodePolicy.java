@@ -89,7 +89,7 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
     public boolean enoughReplicas() {
         return isReplica()
                 || parts.replication
-                        .acks()
+                        .asPrimary().acks()
                         .enoughForWrite(
                                 parts.hotSettings.replicasToWriteMin(),
                                 parts.hotSettings.replicasLagMaxSeconds(),
@@ -103,7 +103,7 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
 
     @Override
     public boolean isDataCurrent() {
-        return !isReplica() || parts.replication.linkState() == LinkState.CONNECTED;
+        return !isReplica() || parts.replication.asReplica().linkState() == LinkState.CONNECTED;
     }
 
     @Override

@@ -260,7 +260,7 @@ final class NodeShutdown implements Shutdown {
         replication.leave(false);
         // Replicas answer with the offset that they had before this request, so
         // the target must not include it.
-        replication.requestAcks();
+        replication.asPrimary().requestAcks();
         replication.endOfTurn();
         replication.leave(true);
     }
@@ -305,7 +305,7 @@ final class NodeShutdown implements Shutdown {
     /// {@return whether to wait for replicas that lack a part of the log}
     private boolean isAwaited(long steadyMs) {
         int behind = 0;
-        for (ReplicaProgress replica : replication.acks().replicas()) {
+        for (ReplicaProgress replica : replication.asPrimary().acks().replicas()) {
             behind += replica.sendsAcks() && replica.ackOffset() < targetOffset ? 1 : 0;
         }
         if (behind > 0 && steadyMs < deadlineMs) {

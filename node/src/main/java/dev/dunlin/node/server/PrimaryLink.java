@@ -20,12 +20,12 @@ final class PrimaryLink extends NoLink {
 
     @Override
     public String peerAddress() {
-        return text(replication.linkPeer());
+        return text(replication.asReplica().linkPeer());
     }
 
     @Override
     public String localAddress() {
-        return text(replication.linkSource());
+        return text(replication.asReplica().linkSource());
     }
 
     private static String text(Optional<InetSocketAddress> address) {
@@ -34,6 +34,6 @@ final class PrimaryLink extends NoLink {
 
     @Override
     public void close() {
-        replication.dropLink();
+        replication.asReplica().dropLink();
     }
 }

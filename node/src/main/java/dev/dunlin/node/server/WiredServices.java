@@ -162,7 +162,7 @@ final class WiredServices implements NodeServices {
 
     @Override
     public Collection<Client> clients() {
-        if (parts.replication.linkState() != LinkState.CONNECTED) {
+        if (parts.replication.asReplica().linkState() != LinkState.CONNECTED) {
             return parts.clients.all();
         }
         List<Client> all = new ArrayList<>(parts.clients.all());

@@ -45,13 +45,13 @@ class DataAgeTest {
         try (var primary = new ScriptedPrimary();
                 var node = new FakeNode(directory, FakeNode.config())) {
             node.run(replication -> replication.follow("127.0.0.1", primary.port()));
-            assertThat(node.on(() -> node.replication().linkDownSinceMs()))
-                    .isEqualTo(Replication.NEVER_UP);
+            assertThat(node.on(() -> node.replication().asReplica().linkDownSinceMs()))
+                    .isEqualTo(ReplicaRole.NEVER_UP);
             try (var connection = primary.acceptPsync()) {
                 sync(connection, fullSync);
             }
             Await.until("link is lost", () -> node.linkState() != LinkState.CONNECTED);
-            long sinceMs = node.on(() -> node.replication().linkDownSinceMs());
+            long sinceMs = node.on(() -> node.replication().asReplica().linkDownSinceMs());
 
             primary.accept().close();
             try (var refusal = primary.acceptPsync()) {
@@ -61,8 +61,8 @@ class DataAgeTest {
             primary.accept().close();
 
             assertThat(sinceMs).isPositive().isLessThanOrEqualTo(node.steadyMs());
-            assertThat(node.on(() -> node.replication().linkDownSinceMs())).isEqualTo(sinceMs);
-            assertThat(node.on(() -> node.replication().dataOffset())).isEqualTo(100);
+            assertThat(node.on(() -> node.replication().asReplica().linkDownSinceMs())).isEqualTo(sinceMs);
+            assertThat(node.on(() -> node.replication().asReplica().dataOffset())).isEqualTo(100);
         }
     }
 
@@ -77,10 +77,10 @@ class DataAgeTest {
                 connection.send(fullSync);
                 connection.expect("REPLCONF ACK 100");
                 connection.send(RespText.resp("SELECT", "16"));
-                Await.until("diverged", () -> node.on(() -> node.replication().isDiverged()));
+                Await.until("diverged", () -> node.on(() -> node.replication().asReplica().isDiverged()));
             }
-            assertThat(node.on(() -> node.replication().hasData())).isFalse();
-            assertThat(node.on(() -> node.replication().dataOffset())).isZero();
+            assertThat(node.on(() -> node.replication().asReplica().hasData())).isFalse();
+            assertThat(node.on(() -> node.replication().asReplica().dataOffset())).isZero();
         }
     }
 
@@ -92,8 +92,8 @@ class DataAgeTest {
                 replication.restore(new SnapshotCut(A, 50, 0), false);
                 replication.follow(new NodeId("c".repeat(40)), "127.0.0.1", primary.port(), false);
             });
-            assertThat(node.on(() -> node.replication().hasData())).isFalse();
-            assertThat(node.on(() -> node.replication().dataOffset())).isZero();
+            assertThat(node.on(() -> node.replication().asReplica().hasData())).isFalse();
+            assertThat(node.on(() -> node.replication().asReplica().dataOffset())).isZero();
             try (var connection = primary.acceptPsync()) {
                 connection.expect("REPLCONF dunlin-node-id " + "c".repeat(40));
                 connection.send("+OK\r\n");
@@ -101,7 +101,7 @@ class DataAgeTest {
                 connection.send(fullSync);
                 connection.expect("REPLCONF ACK 100");
             }
-            assertThat(node.on(() -> node.replication().hasData())).isTrue();
+            assertThat(node.on(() -> node.replication().asReplica().hasData())).isTrue();
         }
     }
 
@@ -114,19 +114,19 @@ class DataAgeTest {
                 replication.restore(new SnapshotCut(A, 50, 0), false);
                 replication.follow("127.0.0.1", primary.port());
             });
-            assertThat(node.on(() -> node.replication().dataOffset())).isEqualTo(50);
+            assertThat(node.on(() -> node.replication().asReplica().dataOffset())).isEqualTo(50);
             node.holdLoads();
             try (var connection = primary.acceptPsync()) {
                 assertThat(connection.next()).isEqualTo("PSYNC " + A + " 51");
                 connection.send(fullSync);
-                Await.until("loading", () -> !node.on(() -> node.replication().hasData()));
-                assertThat(node.on(() -> node.replication().dataOffset())).isZero();
+                Await.until("loading", () -> !node.on(() -> node.replication().asReplica().hasData()));
+                assertThat(node.on(() -> node.replication().asReplica().dataOffset())).isZero();
             }
             node.releaseLoad();
 
-            Await.until("loaded", () -> node.on(() -> node.replication().hasData()));
-            assertThat(node.on(() -> node.replication().dataOffset())).isEqualTo(100);
-            assertThat(node.on(() -> node.replication().linkDownSinceMs())).isPositive();
+            Await.until("loaded", () -> node.on(() -> node.replication().asReplica().hasData()));
+            assertThat(node.on(() -> node.replication().asReplica().dataOffset())).isEqualTo(100);
+            assertThat(node.on(() -> node.replication().asReplica().linkDownSinceMs())).isPositive();
         }
     }
 }

@@ -161,7 +161,7 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
     }
 
     LinkState linkState() throws Exception {
-        return on(replication::linkState);
+        return on(replication.asReplica()::linkState);
     }
 
     int loads() throws Exception {
@@ -429,7 +429,7 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
                 if (in.toString(ISO_8859_1).endsWith(INLINE_SYNC)) {
                     // The tool waits for each reply, so everything that it
                     // sent before was read already.
-                    reply(replication.sync(session));
+                    reply(replication.asPrimary().sync(session));
                 } else {
                     parser.feed(in);
                 }
@@ -448,9 +448,9 @@ final class FakeNode implements ReplicationHost, AutoCloseable {
             if (command.is(0, "ping")) {
                 reply(Optional.of("+PONG"));
             } else if (command.is(0, "replconf")) {
-                reply(replication.replconf(session, words));
+                reply(replication.asPrimary().replconf(session, words));
             } else if (command.is(0, "psync")) {
-                reply(replication.psync(session, words.get(0), words.get(1), words.size() > 2));
+                reply(replication.asPrimary().psync(session, words.get(0), words.get(1), words.size() > 2));
             } else {
                 reply(Optional.of("-ERR unknown command"));
             }

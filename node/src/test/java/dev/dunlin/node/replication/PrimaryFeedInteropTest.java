@@ -44,10 +44,10 @@ class PrimaryFeedInteropTest {
         node.run(replication -> {
             long offset = replication.log().offset();
             var wait =
-                    replication.waitForAcks(
+                    replication.asPrimary().waitForAcks(
                             acks -> acks.countAcked(offset) >= replicas,
                             node.steadyMs() + timeoutMs,
-                            () -> answer.set(replication.acks().countAcked(offset)));
+                            () -> answer.set(replication.asPrimary().acks().countAcked(offset)));
             assertThat(wait.isPresent()).isEqualTo(answer.get() < 0);
         });
         Await.until("WAIT is answered", () -> answer.get() >= 0);
@@ -259,7 +259,7 @@ class PrimaryFeedInteropTest {
 
     private static int attachedReplicas(FakeNode node) throws Exception {
         int[] count = new int[1];
-        node.run(replication -> count[0] = replication.acks().replicas().size());
+        node.run(replication -> count[0] = replication.asPrimary().acks().replicas().size());
         return count[0];
     }
 }

@@ -331,7 +331,7 @@ class ReplicationFaultTest {
 
     private static int replicas(FakeNode node) throws Exception {
         int[] count = new int[1];
-        node.run(replication -> count[0] = replication.acks().replicas().size());
+        node.run(replication -> count[0] = replication.asPrimary().acks().replicas().size());
         return count[0];
     }
 

@@ -138,9 +138,9 @@ public final class DunlinNode {
             Replication replication = own.services().replication();
             ClusterMember member = Objects.requireNonNull(own.services().cluster());
             if (!replication.isReplica()) {
-                replication.requestAcks();
+                replication.asPrimary().requestAcks();
                 replication.endOfTurn();
-            } else if (replication.dataOffset() > 0) {
+            } else if (replication.asReplica().dataOffset() > 0) {
                 own.reportToCluster();
                 member.bus().statusChanged();
                 member.bus()

@@ -25,7 +25,7 @@ record NodeStatus(
                 node.port(),
                 replication.primary().map(Replication.Primary::port).orElse(0),
                 replication.isReplica()
-                        ? replication.linkState() == LinkState.CONNECTED
+                        ? replication.asReplica().linkState() == LinkState.CONNECTED
                         : member == null || member.mayServe(),
                 replication.log().offset(),
                 member == null ? null : member.view());

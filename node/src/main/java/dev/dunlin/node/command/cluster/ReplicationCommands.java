@@ -69,7 +69,7 @@ public final class ReplicationCommands {
         String host = args.text(1);
         if (replication.primary().equals(Optional.of(new Replication.Primary(host, port)))) {
             reply.simple(
-                    replication.followAgain() ? "OK" : "OK Already connected to specified master");
+                    replication.asReplica().followAgain() ? "OK" : "OK Already connected to specified master");
             return;
         }
         replication.follow(host, port);
@@ -95,7 +95,7 @@ public final class ReplicationCommands {
         Optional<String> line =
                 ctx.services()
                         .replication()
-                        .replconf(ctx.client().link().replicaSession(), words(args, 1));
+                        .asPrimary().replconf(ctx.client().link().replicaSession(), words(args, 1));
         line.ifPresent(text -> answer(text, reply));
     }
 
@@ -118,7 +118,7 @@ public final class ReplicationCommands {
         Optional<String> error =
                 ctx.services()
                         .replication()
-                        .psync(
+                        .asPrimary().psync(
                                 session,
                                 args.text(1),
                                 args.text(2),
@@ -129,7 +129,7 @@ public final class ReplicationCommands {
     private static void sync(CommandContext ctx, Args args, ReplyWriter reply) {
         ctx.client().link().flushReplies();
         ReplicaSession session = ctx.client().link().replicaSession();
-        attached(ctx, session, ctx.services().replication().sync(session), reply);
+        attached(ctx, session, ctx.services().replication().asPrimary().sync(session), reply);
     }
 
     private static void attached(
@@ -164,15 +164,15 @@ public final class ReplicationCommands {
             reply.bulk("slave");
             reply.bulk(primary.get().host());
             reply.integer(primary.get().port());
-            reply.bulk(replication.linkState().roleName());
+            reply.bulk(replication.asReplica().linkState().roleName());
             reply.integer(
-                    replication.linkState() == LinkState.CONNECTED
+                    replication.asReplica().linkState() == LinkState.CONNECTED
                             ? replication.log().offset()
                             : -1);
             return;
         }
         List<ReplicaProgress> online =
-                replication.acks().connections().stream()
+                replication.asPrimary().acks().connections().stream()
                         .filter(replica -> replica.state() == ReplicaState.ONLINE)
                         .toList();
         reply.array(3);

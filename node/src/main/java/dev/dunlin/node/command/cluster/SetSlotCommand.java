@@ -86,13 +86,13 @@ final class SetSlotCommand {
                         : ctx.steadyMs() + timeoutMs;
         Client client = ctx.client();
         replication
-                .waitForAcks(
+                .asPrimary().waitForAcks(
                         goal,
                         deadlineMs,
                         () ->
                                 client.link()
                                         .endWait(
-                                                goal.isReached(replication.acks())
+                                                goal.isReached(replication.asPrimary().acks())
                                                         ? ReplyWriter::ok
                                                         : reply ->
                                                                 reply.error(RespError.NO_REPLICAS)))
@@ -102,7 +102,7 @@ final class SetSlotCommand {
     private record Waiting(Replication replication, AckWaits.Wait handle) implements ClientWait {
         @Override
         public void cancel() {
-            replication.cancelWait(handle);
+            replication.asPrimary().cancelWait(handle);
         }
 
         @Override

@@ -69,7 +69,7 @@ public final class WaitCommands {
 
         @Override
         public void reply(ReplyWriter reply) {
-            reply.integer(replication.acks().countAcked(offset));
+            reply.integer(replication.asPrimary().acks().countAcked(offset));
         }
     }
 
@@ -89,7 +89,7 @@ public final class WaitCommands {
         public void reply(ReplyWriter reply) {
             reply.array(2);
             reply.integer(isHere() ? 1 : 0);
-            reply.integer(services.replication().acks().countFsynced(offset));
+            reply.integer(services.replication().asPrimary().acks().countFsynced(offset));
         }
     }
 
@@ -98,7 +98,7 @@ public final class WaitCommands {
             implements ClientWait {
         @Override
         public void cancel() {
-            replication.cancelWait(handle);
+            replication.asPrimary().cancelWait(handle);
         }
 
         @Override
@@ -164,7 +164,7 @@ public final class WaitCommands {
         Replication replication = ctx.services().replication();
         if (ctx.inTransaction()
                 || ctx.client().isScript()
-                || wanted.isReached(replication.acks())) {
+                || wanted.isReached(replication.asPrimary().acks())) {
             wanted.reply(reply);
             return;
         }
@@ -174,7 +174,7 @@ public final class WaitCommands {
                         : ctx.steadyMs() + timeoutMs;
         Client client = ctx.client();
         Optional<AckWaits.Wait> wait =
-                replication.waitForAcks(
+                replication.asPrimary().waitForAcks(
                         wanted, deadlineMs, () -> client.link().endWait(wanted::reply));
         wait.ifPresent(handle ->
                 client.block(

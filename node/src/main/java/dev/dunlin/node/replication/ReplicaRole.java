@@ -1,0 +1,412 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.dunlin.node.replication;
+
+import dev.dunlin.base.cluster.NodeId;
+import dev.dunlin.clusterbus.model.ClusterView;
+import dev.dunlin.clusterbus.model.HistoryStamp;
+import dev.dunlin.formats.replication.SnapshotSink;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.EventLoop;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A node as a replica: which primary it follows, the link to it, and what that link has made of the data.
+///
+/// Thread: the node's loop.
+public final class ReplicaRole {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaRole.class);
+
+    /// Stands for the time of a link that has never been up.
+    public static final long NEVER_UP = -1;
+
+    private final Replication replication;
+    private final ReplicationState state;
+    private final ReplicationHost host;
+    private final EventLoop loop;
+    private final ChannelFactory<? extends Channel> channels;
+    private final ReplicaLink.Owner linkOwner = new LinkOwner();
+    private final DataAge age = new DataAge();
+    private final SyncBackoff backoff = new SyncBackoff();
+    private final OlderPrimaryCheck olderPrimary = new OlderPrimaryCheck();
+    private Replication.@Nullable Primary primary;
+    private Optional<NodeId> primaryId = Optional.empty();
+    private @Nullable NodeId ownId;
+    private @Nullable ReplicaLink link;
+    private String lastLinkFailure = "";
+    private boolean forgetHistory;
+    private boolean throttled;
+
+    ReplicaRole(
+            Replication replication,
+            ReplicationState state,
+            ReplicationHost host,
+            EventLoop loop,
+            ChannelFactory<? extends Channel> channels) {
+        this.replication = replication;
+        this.state = state;
+        this.host = host;
+        this.loop = loop;
+        this.channels = channels;
+    }
+
+    Replication.@Nullable Primary primary() {
+        return primary;
+    }
+
+    /// {@return whether the data no longer belongs to its history, so that only a full sync will do}
+    boolean forgetsHistory() {
+        return forgetHistory;
+    }
+
+    void identify(NodeId id) {
+        ownId = id;
+    }
+
+    /// {@return whether this is another primary than before}
+    boolean differs(Replication.Primary wanted, Optional<NodeId> id) {
+        return !wanted.equals(primary) || !id.equals(primaryId);
+    }
+
+    /// Names the primary. [#begin] must follow.
+    void choose(Replication.Primary wanted, Optional<NodeId> id) {
+        primary = wanted;
+        primaryId = id;
+    }
+
+    /// Gives up the link to the previous primary, and all that was known about it.
+    void begin(boolean wasPrimary, boolean sameShard) {
+        closeLink("primary changed");
+        backoff.reset();
+        olderPrimary.acceptAny();
+        if (!sameShard) {
+            age.dataGone();
+        } else if (wasPrimary) {
+            age.unrelated();
+        }
+        forgetHistory |= !sameShard;
+    }
+
+    /// The data came from this node's files. A primary that lacks some of it counts as older.
+    void restored() {
+        olderPrimary.loaded(state.history().id(), state.log().offset());
+    }
+
+    /// The node becomes a primary. {@return whether it may continue the history}
+    boolean end() {
+        primary = null;
+        closeLink("node became a primary");
+        host.primaryChanged(Optional.empty());
+        backoff.reset();
+        olderPrimary.acceptAny();
+        if (isDiverged()) {
+            LOG.error("promoted with diverged data: writes of the former primary are missing");
+        }
+        boolean continues = !forgetHistory && !isDiverged();
+        forgetHistory = false;
+        age.unrelated();
+        return continues;
+    }
+
+    /// Ends the wait after a failed sync.
+    void retrySoon() {
+        backoff.reset();
+    }
+
+    void connectIfDue() {
+        if (backoff.remainingMs(host.steadyMs()) == 0) {
+            connect();
+        }
+    }
+
+    /// {@return the link, null while there is none}
+    @Nullable ReplicaLink link() {
+        return link;
+    }
+
+    void tick(long steadyMs) {
+        if (link != null) {
+            link.tick(steadyMs, replication.config().timeoutMs());
+        }
+        if (linkState() == LinkState.CONNECTED) {
+            backoff.linkStillUp(steadyMs);
+        }
+    }
+
+    /// {@return the state of the link to the primary}
+    public LinkState linkState() {
+        ReplicaLink current = link;
+        if (primary == null) {
+            return LinkState.NONE;
+        }
+        return current == null ? LinkState.CONNECT : current.linkState();
+    }
+
+    /// {@return when this node last heard from the primary, for `master_last_io_seconds_ago`; -1 without a link}
+    public long linkHeardMs() {
+        return link == null ? -1 : link.heardMs();
+    }
+
+    /// {@return when this node last heard from a primary on a link that is lost, for `master_link_down_since_seconds`; [#NEVER_UP]
+    /// if it never did. Attempts to connect do not change it}
+    public long linkDownSinceMs() {
+        return age.downSinceMs();
+    }
+
+    /// {@return whether the node has a whole data set, however old} It has none while that of the primary is being loaded, and after
+    /// a load or a write that failed.
+    public boolean hasData() {
+        return age.isComplete() && !isDiverged();
+    }
+
+    /// {@return whether a write could not be applied, and no full sync has repaired that yet}
+    public boolean isDiverged() {
+        return state.history().id().equals(ReplicationId.DIVERGED);
+    }
+
+    /// {@return why this replica is not in sync, if it is not}
+    public SyncStatus syncStatus() {
+        return new SyncStatus(
+                isDiverged(),
+                isRefusingPrimary(),
+                backoff.failures(),
+                backoff.remainingMs(host.steadyMs()));
+    }
+
+    private boolean isRefusingPrimary() {
+        return replication.config().refusesOlderPrimary() && olderPrimary.isDetected();
+    }
+
+    /// {@return how much of the shard's history the data contains, to compare replicas; 0 if that is not known}
+    public long dataOffset() {
+        return forgetHistory || !hasData() ? 0 : state.log().offset();
+    }
+
+    /// {@return the address of the primary, as the link uses it; empty without a link}
+    public Optional<InetSocketAddress> linkPeer() {
+        return Optional.ofNullable(link).map(ReplicaLink::socket).map(PeerSocket::peer);
+    }
+
+    /// {@return the address from which the link comes; empty without a link}
+    public Optional<InetSocketAddress> linkSource() {
+        return Optional.ofNullable(link).map(ReplicaLink::socket).map(PeerSocket::source);
+    }
+
+    /// {@return offset after the last byte received from the primary (`slave_read_repl_offset`)}
+    public long receivedOffset() {
+        return link == null ? state.log().offset() : link.receivedOffset();
+    }
+
+    /// {@return bytes received of the data set that is being transferred, or 0}
+    public long transferReceivedBytes() {
+        return link == null ? 0 : link.transferReceivedBytes();
+    }
+
+    /// {@return size of the data set that is being transferred, or [SnapshotSink#UNKNOWN_BYTES]}
+    public long transferTotalBytes() {
+        return link == null ? SnapshotSink.UNKNOWN_BYTES : link.transferTotalBytes();
+    }
+
+    /// Stops or resumes reading the primary's commands. They have to wait while this node's disk cannot keep up.
+    public void throttle(boolean hold) {
+        throttled = hold;
+        if (link != null) {
+            link.throttle(hold);
+        }
+    }
+
+    /// REPLICAOF with the address of the current primary: ends the wait after a failed sync, and accepts a refused primary.
+    ///
+    /// @return whether the primary had been refused
+    public boolean followAgain() {
+        boolean refused = isRefusingPrimary();
+        if (refused) {
+            LOG.warn("older primary accepted by REPLICAOF: its data will replace this replica's");
+            olderPrimary.acceptAny();
+        }
+        backoff.reset();
+        return refused;
+    }
+
+    void connect() {
+        Replication.Primary target = primary;
+        if (target == null || link != null || replication.isLeaving() || !mayFollow()) {
+            return;
+        }
+        PsyncRequest request =
+                forgetHistory || isDiverged()
+                        ? PsyncRequest.NOTHING
+                        : PsyncRequest.after(state.history().id(), state.log().offset());
+        if (replication.isFailingOver()) {
+            request = request.handingOver();
+        }
+        ReplicaLink next =
+                new ReplicaLink(state, replication.config(), host, loop, linkOwner, ownId, primaryId, request);
+        link = next;
+        next.throttle(throttled);
+        host.linkChanged(LinkState.CONNECTING);
+        next.connect(channels, target.host(), target.port());
+    }
+
+    private boolean mayFollow() {
+        return primaryId.map(host.inSync()::mayFollow).orElse(true);
+    }
+
+    /// The record of this node's shard has changed. It may name another primary, or allow a sync that was refused.
+    public void inSyncChanged() {
+        if (link != null && !mayFollow()) {
+            link.close("the shard's record names another primary", false);
+        } else if (link != null && link.linkState() == LinkState.CONNECTED) {
+            link.sendAck();
+        } else {
+            connectIfDue();
+        }
+    }
+
+    /// Acknowledges at once if this node has more as a member of an in-sync set.
+    public void acknowledgeIfDue() {
+        if (link != null) {
+            link.sendAckIfDue();
+        }
+    }
+
+    /// Closes the link to the primary, as if it had been lost; soon there will be a new one.
+    public void dropLink() {
+        if (link != null) {
+            link.close("closed by a client", false);
+        }
+    }
+
+    void closeLink(String reason) {
+        ReplicaLink current = link;
+        if (current != null) {
+            link = null;
+            current.close(reason, false);
+        }
+    }
+
+    private final class LinkOwner implements ReplicaLink.Owner {
+        @Override
+        public void onState(ReplicaLink from, LinkState entered) {
+            if (from == link) {
+                if (entered == LinkState.CONNECTED || entered == LinkState.TRANSFER) {
+                    // The target has accepted the role.
+                    replication.endFailover();
+                }
+                if (entered == LinkState.CONNECTED) {
+                    lastLinkFailure = "";
+                    backoff.linkUp(host.steadyMs());
+                    olderPrimary.continued(state.history().id(), state.log().offset());
+                    forgetHistory = false;
+                }
+                host.linkChanged(entered);
+            }
+        }
+
+        @Override
+        public boolean acceptsFullSync(PsyncHandshake.Action.FullSync offer) {
+            if (primaryId.isPresent() || !host.hasKeys()) {
+                // In a cluster the election decides whose data counts.
+                olderPrimary.acceptAny();
+            }
+            boolean known = olderPrimary.isDetected();
+            if (!olderPrimary.lacksWrites(
+                    offer.id().orElse(null), offer.offset(), offer.sharedOffset())) {
+                return true;
+            }
+            if (!known) {
+                state.stats().olderPrimaries++;
+            }
+            LOG.error(
+                    "primary has older data: it may lack writes that this replica has, as after a"
+                            + " restart from an older file. {} last_write_offset={} primary={}",
+                    replication.config().refusesOlderPrimary()
+                            ? "This replica keeps its data. Run REPLICAOF NO ONE here to serve it,"
+                                    + " or REPLICAOF with the same address to accept the loss."
+                            : "The full sync DELETES them here. Set replica-refuse-older-primary"
+                                    + " to prevent that.",
+                    olderPrimary.lastWriteOffset(),
+                    primary);
+            return !replication.config().refusesOlderPrimary();
+        }
+
+        @Override
+        public void onDiverged(String reason) {
+            state.diverged();
+            state.stats().divergences++;
+            backoff.failed(host.steadyMs());
+            LOG.error(
+                    "replica diverged: it could not apply a write of its primary. It acknowledges"
+                            + " nothing and cannot be elected until a full sync has repaired it"
+                            + " offset={} retry_in_ms={} reason=\"{}\"",
+                    state.log().offset(),
+                    backoff.remainingMs(host.steadyMs()),
+                    reason);
+            replication.asPrimary().closeFeeds();
+            host.diverged();
+        }
+
+        @Override
+        public void onFullSync(ReplicaLink from) {
+            replication.asPrimary().closeFeeds();
+        }
+
+        @Override
+        public void onDataGone(ReplicaLink from) {
+            age.dataGone();
+            olderPrimary.acceptAny();
+        }
+
+        @Override
+        public void onDataLoaded(ReplicaLink from) {
+            age.dataLoaded(from.heardMs());
+            olderPrimary.loaded(state.history().id(), state.log().offset());
+            forgetHistory = false;
+        }
+
+        @Override
+        public void onNewHistory(ReplicaLink from) {
+            replication.asPrimary().closeFeeds();
+        }
+
+        @Override
+        public void onRefused(ReplicaLink from) {
+            if (from == link) {
+                replication.abortFailover("Failover target rejected psync request");
+            }
+        }
+
+        @Override
+        public void onClosed(ReplicaLink from, String reason, boolean forget) {
+            forgetHistory |= forget;
+            if (from.wasUp()) {
+                age.linkLost(from.heardMs());
+            }
+            if (from.lastWriteOffset() != ReplicaLink.NO_WRITE) {
+                olderPrimary.written(from.lastWriteOffset());
+            }
+            if (from == link) {
+                if (from.isFullSyncUnfinished()) {
+                    backoff.failed(host.steadyMs());
+                    LOG.warn(
+                            "full sync failed failures={} retry_in_ms={} reason={}",
+                            backoff.failures(),
+                            backoff.remainingMs(host.steadyMs()),
+                            reason);
+                } else if (!reason.equals(lastLinkFailure)) {
+                    // Attempts are repeated every second; the same failure is logged only once.
+                    lastLinkFailure = reason;
+                    LOG.warn("link to the primary lost reason={}", reason);
+                }
+                link = null;
+                host.linkChanged(LinkState.CONNECT);
+            }
+        }
+    }
+}
