@@ -162,4 +162,13 @@ public final class NetworkDirectives {
         return List.of(plain, curves, announced);
     }
     // spotless:on
+
+    /// Gives a node with a primary port the databases of a standalone server, which its applications expect.
+    public static void offerStandaloneDatabases(Settings settings) {
+        if (hasPrimaryPort(settings) && settings.get(Directives.CLUSTER_DATABASES) == 1) {
+            settings.set(
+                    Directives.CLUSTER_DATABASES,
+                    Math.min(settings.get(Directives.DATABASES), Directives.CLUSTER_DATABASES_MAX));
+        }
+    }
 }

@@ -25,7 +25,7 @@ final class InSyncHost implements InSyncMember.Host {
             retryScheduled = true;
             parts.offer(() -> {
                 retryScheduled = false;
-                parts.retryHeld();
+                parts.retries.run();
             });
         }
     }

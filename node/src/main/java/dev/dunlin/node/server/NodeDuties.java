@@ -36,7 +36,7 @@ final class NodeDuties {
                 .add("slot migrations", parts.slotMigrator::checkProgress)
                 .add("shutdown", () -> parts.shutdown.check(parts.loop.steadyMs()))
                 .add("the stored configuration", parts.configurationSync::tick)
-                .add("held commands", parts::retryHeld)
+                .add("held commands", parts.retries)
                 .add("the primary port", parts.primaryPort::tick)
                 .add("blocked clients", () -> checkBlocked(parts))
                 .add("slow readers", this::dropSlowReaders)

@@ -124,6 +124,7 @@ final class NodeParts {
     final ClusterOrders clusterOrders;
     final ClusterMembership membership;
     final ConfigurationSync configurationSync;
+    final LibraryWriter libraryWriter;
 
     // Memory
     final ExpiryAndReclaim expiryAndReclaim;
@@ -145,6 +146,7 @@ final class NodeParts {
 
     // Clients
     final HeldClients held = new HeldClients();
+    final Retries retries = new Retries();
     final ClientRegistry clients;
     final Network network;
     final BusyClients busyClients;
@@ -178,6 +180,7 @@ final class NodeParts {
             commands.rename(renaming);
         }
         storedConfiguration = ConfigurationStore.open(settings);
+        NetworkDirectives.offerStandaloneDatabases(settings);
         hotSettings = new HotSettings(settings);
         transport = Transport.choose(settings.get(Directives.IO_TRANSPORT));
         group = transport.singleThread("node-" + NetworkDirectives.mainPort(settings));
@@ -205,7 +208,7 @@ final class NodeParts {
                         network,
                         storedConfiguration,
                         context.access().sources(),
-                        this::retryHeld);
+                        retries);
         guards =
                 new NodeGuards(
                         hotSettings, policy, loop, new ConfigurationGuard(configurationSync));
@@ -247,6 +250,10 @@ final class NodeParts {
                         random,
                         this::incarnationChanged);
         inSync = new InSyncMember(loop, replication, incarnation, new InSyncHost(this));
+        retries.add(inSync::advance);
+        libraryWriter = newLibraryWriter();
+        retries.add(libraryWriter::writeBetweenCommands);
+        retries.add(policy::endLeaseWait);
         clusterOrders = newClusterOrders(stop, refuse);
         membership =
                 new ClusterMembership(
@@ -258,11 +265,12 @@ final class NodeParts {
                         incarnation,
                         configurationSync,
                         background);
-        log.onRoom(() -> offer(this::retryHeld));
+        log.onRoom(() -> offer(retries));
         dataSet.watch(appendOnly, inSync);
 
         var barrier = new ReplyBarrier(guards, appendOnly, inSync, log::effectsOffset);
         replies = new TurnReplies(loop, barrier, this::beforeReplies, clientMemory::enforce);
+        retries.add(replies::retry);
         busyClients = new BusyClients(loop, runner, newArgs(), hotSettings, replies, clientMemory);
         CommandProcessor processor = newProcessor(barrier);
 
@@ -289,7 +297,10 @@ final class NodeParts {
                         membership::member,
                         policy);
         server.onPrimaryPort(primaryPort::accept);
+        retries.add(primaryPort::update);
         sentinel = new Sentinel(loop, settings, network::toPeer, pubSub, this::newPubSub);
+        retries.add(() -> sentinel.update(membership.member()));
+        retries.add(held::retry);
         health = new NodeHealth(loop::idleMs);
         http = Endpoints.open(transport, loop, context, health, network::certificates);
         if (http != null) {
@@ -298,13 +309,7 @@ final class NodeParts {
     }
 
     private Keyspace newKeyspace() {
-        if (NetworkDirectives.hasPrimaryPort(settings)
-                && settings.get(Directives.CLUSTER_DATABASES) == 1) {
-            // Applications expect the databases of a standalone server.
-            settings.set(
-                    Directives.CLUSTER_DATABASES,
-                    Math.min(settings.get(Directives.DATABASES), Directives.CLUSTER_DATABASES_MAX));
-        }
+        
         return new Keyspace(
                 allocator(),
                 settings.get(clustered ? Directives.CLUSTER_DATABASES : Directives.DATABASES),
@@ -334,6 +339,11 @@ final class NodeParts {
         configure.run();
         settings.onChange(configure, Directives.TRACKING_TABLE_MAX_KEYS);
         return created;
+    }
+
+    private LibraryWriter newLibraryWriter() {
+        return new LibraryWriter(
+                storedConfiguration.libraries(), keyspace, runner, policy, replication::endOfTurn);
     }
 
     private Args newArgs() {
@@ -369,7 +379,7 @@ final class NodeParts {
                 writeLog,
                 policy::mayChangeByItself,
                 replication::endOfTurn,
-                this::retryHeld);
+                retries);
     }
 
     private SlotMigrator newSlotMoves(ArrivedKeys arrivedKeys) {
@@ -386,7 +396,7 @@ final class NodeParts {
                         services::inSync,
                         policy::mayChangeByItself,
                         () -> !policy.holdsWrites() && policy.writeError() == null),
-                this::retryHeld,
+                retries,
                 random);
     }
 
@@ -431,7 +441,7 @@ final class NodeParts {
                 slotMigrator,
                 new FileRepair(loadProgress.files(), refuse),
                 dataSet::flush,
-                this::retryHeld,
+                retries,
                 stop);
     }
 
@@ -456,7 +466,7 @@ final class NodeParts {
                 start,
                 bases,
                 background,
-                this::retryHeld);
+                retries);
     }
 
     private CommandProcessor newProcessor(ReplyBarrier barrier) {
@@ -517,7 +527,7 @@ final class NodeParts {
                 loop,
                 settings,
                 guards,
-                this::retryHeld,
+                retries,
                 replication,
                 persistence,
                 appendOnly,
@@ -541,32 +551,7 @@ final class NodeParts {
         });
     }
 
-    /// Retries held commands and replies, because something changed that they may be waiting for.
-    void retryHeld() {
-        inSync.advance();
-        if (storedConfiguration.libraries().isWaiting() && !runner.isRunning()) {
-            writeStoredLibraries();
-            replication.endOfTurn();
-        }
-        if (guards.mayServe() || !guards.mayRecover()) {
-            stats.leaseWaits.end(loop.steadyMs());
-        }
-        replies.retry();
-        primaryPort.update();
-        sentinel.update(membership.member());
-        held.retry();
-    }
 
-    void writeStoredLibraries() {
-        StoredLibraries libraries = storedConfiguration.libraries();
-        if (!libraries.isWaiting() || policy.isLoading()) {
-            return;
-        }
-        libraries.compare(keyspace.libraries());
-        if (policy.mayChangeByItself() && runner.logIsComplete()) {
-            runner.logOwnChanges(libraries.write(keyspace.libraries()));
-        }
-    }
 
     private void beforeReplies() {
         replication.endOfTurn();

@@ -62,6 +62,13 @@ final class NodePolicy implements NodeState, PrimaryPort.Host {
         return !parts.inSync.isLossless() || parts.inSync.isCommitting();
     }
 
+    /// Stops counting the time for which clients wait for the lease, if that wait is over.
+    void endLeaseWait() {
+        if (parts.guards.mayServe() || !parts.guards.mayRecover()) {
+            parts.stats.leaseWaits.end(parts.loop.steadyMs());
+        }
+    }
+
     boolean mayEvict() {
         return mayChangeLosslessData()
                 && !parts.loadProgress.isLoading()

@@ -182,7 +182,7 @@ final class WiredServices implements NodeServices {
         // must not run in the middle of it.
         parts.loop.submit(() -> {
             parts.loop.turn();
-            parts.retryHeld();
+            parts.retries.run();
         });
     }
 
@@ -218,7 +218,7 @@ final class WiredServices implements NodeServices {
 
     @Override
     public void writeStoredLibraries() {
-        parts.writeStoredLibraries();
+        parts.libraryWriter.write();
     }
 
     @Override
