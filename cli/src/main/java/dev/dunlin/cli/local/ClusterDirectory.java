@@ -4,6 +4,7 @@ package dev.dunlin.cli.local;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.cli.CliException;
 import dev.dunlin.cli.ExitCode;
 import java.io.IOException;
@@ -72,16 +73,8 @@ public final class ClusterDirectory {
     public void save(ClusterState state) {
         try {
             Files.createDirectories(path);
-            Path fresh = path.resolve(STATE_FILE + ".new");
-            mapper.writeValue(fresh.toFile(), state);
-            try (var channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
-                channel.force(true);
-            }
-            Files.move(
-                    fresh,
-                    path.resolve(STATE_FILE),
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
+            AtomicFile.rewrite(
+ path.resolve(STATE_FILE), mapper.writeValueAsBytes(state), AtomicFile.SHARED);
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.FAILED,

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.cli.local;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.base.file.SmallFile;
 import dev.dunlin.base.secrets.Passwords;
 import dev.dunlin.cli.CliException;
@@ -92,12 +95,8 @@ public final class ClusterSecrets {
 
     private static void write(Path file, String text) {
         try {
-            // A temporary file is private from its first moment.
-            Path fresh =
-                    Files.createTempFile(
-                            Files.createDirectories(file.getParent()), "secret", ".new");
-            Files.writeString(fresh, text + "\n", StandardOpenOption.SYNC);
-            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+            Files.createDirectories(file.getParent());
+            AtomicFile.replace(file, (text + "\n").getBytes(UTF_8));
         } catch (IOException e) {
             throw unusable(file, e);
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.clusterbus.store;
 
+import dev.dunlin.base.file.AtomicFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -73,9 +74,7 @@ interface Disk {
 
         @Override
         public void forceDirectory(Path directory) throws IOException {
-            try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
+            AtomicFile.syncDirectory(directory);
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.dunlin.node.config;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.dunlin.base.file.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -43,26 +44,6 @@ public final class TextFiles {
 
     /// Replaces a file, at once or not at all. It keeps its permissions, because it may hold passwords; a new one is for its owner alone.
     public static void replace(Path file, String text) throws IOException {
-        boolean exists = Files.exists(file);
-        Path real = exists ? file.toRealPath() : file.toAbsolutePath();
-        Path temporary =
-                real.resolveSibling(real.getFileName() + "." + ProcessHandle.current().pid());
-        // In a container the process has the same id after each start, so a crash may have left it.
-        Files.deleteIfExists(temporary);
-        Files.createFile(
-                temporary,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        try {
-            Files.writeString(temporary, text, ISO_8859_1, StandardOpenOption.SYNC);
-            if (exists) {
-                Files.setPosixFilePermissions(temporary, Files.getPosixFilePermissions(real));
-            }
-            Files.move(temporary, real, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
-        try (FileChannel directory = FileChannel.open(real.getParent())) {
-            directory.force(true);
-        }
+        AtomicFile.rewrite(file, text.getBytes(ISO_8859_1), AtomicFile.PRIVATE);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.dunlin.node.persistence;
 
+import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.formats.codec.Crc64;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -78,16 +79,10 @@ public final class SnapshotOutput implements AutoCloseable {
                 StandardCopyOption.ATOMIC_MOVE,
                 StandardCopyOption.REPLACE_EXISTING);
         inPlace = true;
-        syncDirectory(target.directory());
+        AtomicFile.syncDirectory(target.directory());
         return bytes + Long.BYTES;
     }
 
-    /// Makes changes of names in a directory durable.
-    public static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-            names.force(true);
-        }
-    }
 
     private void writeFully(ByteBuffer from) throws IOException {
         while (from.hasRemaining()) {

@@ -3,6 +3,7 @@ package dev.dunlin.controlplane.workflow.journal;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.dunlin.base.file.AtomicFile;
 import dev.dunlin.controlplane.workflow.plan.Plan;
 import java.io.Closeable;
 import java.io.IOException;
@@ -211,9 +212,7 @@ public final class WorkflowStore implements Closeable {
             channel.force(true);
         }
         if (fresh) {
-            try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
+            AtomicFile.syncDirectory(directory);
         }
         afterAppend.run();
     }

@@ -8,23 +8,59 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
 
-/// Replaces small files of the control plane, at once or not at all.
+/// Replaces small files, at once or not at all. The new file is on disk when a method returns.
 public final class AtomicFile {
+    /// For a file that may hold passwords or their hashes.
+    public static final String PRIVATE = "rw-------";
+
+    /// The umask may take permissions away.
+    public static final String SHARED = "rw-rw-rw-";
+
     private AtomicFile() {}
 
-    /// The file is on disk when this returns. Only its owner can read it, because it may hold password hashes.
+    /// Only its owner can read the file afterwards.
     public static void replace(Path file, byte[] content) throws IOException {
-        Path fresh = file.resolveSibling(file.getFileName() + ".new");
+        write(file.toAbsolutePath(), content, PRIVATE, false);
+    }
+
+    /// For a file that people edit: it keeps its permissions, and a symbolic link is followed.
+    ///
+    /// @param ifNew the permissions of a file that does not exist yet
+    public static void rewrite(Path file, byte[] content, String ifNew) throws IOException {
+        if (Files.exists(file)) {
+            write(file.toRealPath(), content, PRIVATE, true);
+        } else {
+            write(file.toAbsolutePath(), content, ifNew, false);
+        }
+    }
+
+    private static void write(Path file, byte[] content, String created, boolean keepPermissions)
+            throws IOException {
+        Path fresh = file.resolveSibling(file.getFileName() + "." + ProcessHandle.current().pid());
+        // In a container the process has the same id after each start, so a crash may have left it.
         Files.deleteIfExists(fresh);
         Files.createFile(
                 fresh,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.write(fresh, content, StandardOpenOption.SYNC);
-        Files.move(
-                fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        try (var directory = FileChannel.open(file.toAbsolutePath().getParent())) {
-            directory.force(true);
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(created)));
+        try {
+            Files.write(fresh, content, StandardOpenOption.SYNC);
+            if (keepPermissions) {
+                Files.setPosixFilePermissions(fresh, Files.getPosixFilePermissions(file));
+            }
+            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+            syncDirectory(Objects.requireNonNull(file.getParent()));
+        } finally {
+            Files.deleteIfExists(fresh);
+        }
+    }
+
+
+    /// Makes changes of names in a directory durable.
+    public static void syncDirectory(Path directory) throws IOException {
+        try (var names = FileChannel.open(directory, StandardOpenOption.READ)) {
+            names.force(true);
         }
     }
 }
